@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.election.ElectionDiagnosis;
 import io.mq.cluster.node.ClusterIdentity.Standing;
 import io.mq.cluster.node.ReplicaMaintenance.Availability;
 import io.mq.cluster.ratis.RatisConnections;
@@ -15,7 +16,6 @@ import io.mq.core.tls.LiveCertificates;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ final class ClusterMaintenance {
     private final DataDirectory directory;
     private final RatisNode ratis;
     private final List<ReplicaMaintenance> shards;
-    private final RatisConnections links;
+    private final RaftConnector connector;
     private final Peers peers;
     private final LeaderCoordinator coordinator;
     private final VoterCoordinator voters;
@@ -60,15 +60,6 @@ final class ClusterMaintenance {
     private final RollbackRecovery rollback;
     private final PeerStates peerStates;
     private final ElectionDiagnosis diagnosis;
-
-    /** The peer ids of the other nodes that were reachable in the previous step. */
-    private Set<String> previouslyReachable = Set.of();
-
-    /** Those of them that reported no failed or lagging replica. */
-    private Set<String> previouslyFit = Set.of();
-
-    /** The reachable peers to which a Ratis connection has already been opened. */
-    private final Set<String> connected = new HashSet<>();
 
     private Optional<String> fullVoter = Optional.empty();
 
@@ -102,14 +93,15 @@ final class ClusterMaintenance {
         this.shards = shardComponents.stream()
                 .map(components -> new ReplicaMaintenance(components, peers, ratis.electionTimeout(), nanoClock))
                 .toList();
-        this.links = new RatisConnections(ratis, shardComponents.get(0).shard());
+        this.connector = new RaftConnector(
+                new RatisConnections(ratis, shardComponents.get(0).shard()));
         this.peers = peers;
         this.self = self;
         this.identity = identity;
         this.coordinator = new LeaderCoordinator(peers, ratis.electionTimeout(), task, nanoClock);
         this.voters = new VoterCoordinator(config.replicationFactor(), peers, task, nanoClock);
         this.peerStates = new PeerStates(peers, nanoClock);
-        this.diagnosis = ElectionDiagnosis.ofThisProcess(ratis.electionTimeout(), nanoClock);
+        this.diagnosis = ElectionDiagnosis.ofThisProcess(ratis.electionTimeout(), ClusterNode.TICK_MILLIS, nanoClock);
         this.removal = new RemovalDetector(peers, ratis.electionTimeout(), nanoClock);
         this.marks = new MarkExchange(rollbacks, peers, nanoClock);
         this.rollback = new RollbackRecovery(rollbacks, removal, ratis, shards, this::changePeerId);
@@ -228,7 +220,7 @@ final class ClusterMaintenance {
         }
         List<NodeInfo> members =
                 present.stream().filter(node -> node.isIn(current.cluster())).toList();
-        members.forEach(member -> links.setAddress(member.peerId(), member.raftAddress()));
+        connector.updateAddresses(members);
         if (removal.isRemoved()) {
             leave();
         } else {
@@ -262,14 +254,14 @@ final class ClusterMaintenance {
         if (!isMember && allShardsMatch(open, status -> isReplica(status) && status.isConfigurationCommitted())) {
             saveIdentity(current.with(Standing.MEMBER));
         }
-        reconnectReturnedNodes(members, others);
+        connector.reconnectReturned(self, members, others);
         // Leave out nodes without a replica. The first node in this list becomes the cluster coordinator, and a removed
         // node that is still in the JGroups view would do none of the coordinator's work.
         List<NodeInfo> replicaNodes = members.stream()
                 .filter(node -> open.values().stream()
                         .anyMatch(status -> status.replicas().contains(node.peerId())))
                 .toList();
-        connect(replicaNodes);
+        connector.connect(self, replicaNodes);
         coordinator.setBalancing(!disk.wasRecentlySlow()
                 && others.stream().allMatch(other -> other.state().reachesAll()));
         coordinator.step(self.nodeId(), replicaNodes, open);
@@ -303,39 +295,6 @@ final class ClusterMaintenance {
 
     private boolean allShardsMatch(Map<String, ShardStatus> open, Predicate<ShardStatus> condition) {
         return open.size() == shards.size() && open.values().stream().allMatch(condition);
-    }
-
-    /**
-     * Makes Ratis reconnect to nodes that have become reachable or healthy again. Ratis leaks a gRPC stream for each
-     * append that a closed log rejects, and only a new connection releases those streams.
-     */
-    private void reconnectReturnedNodes(List<NodeInfo> members, List<PeerStates.Sample> others) {
-        Set<String> reachable = othersOf(members);
-        Set<String> fit = new HashSet<>(reachable);
-        others.stream().filter(other -> !other.state().isKeepingUp()).forEach(other -> fit.remove(other.peerId()));
-        reachable.stream()
-                .filter(peer ->
-                        !previouslyReachable.contains(peer) || (fit.contains(peer) && !previouslyFit.contains(peer)))
-                .forEach(links::reconnect);
-        previouslyFit = fit;
-        previouslyReachable = reachable;
-    }
-
-    /** Opens Ratis connections to the other nodes in advance, so that an election does not have to wait for them. */
-    private void connect(List<NodeInfo> replicaNodes) throws IOException {
-        Set<String> reachable = othersOf(replicaNodes);
-        connected.retainAll(reachable);
-        for (String peer : reachable) {
-            if (connected.add(peer)) {
-                links.connect(peer);
-            }
-        }
-    }
-
-    private Set<String> othersOf(List<NodeInfo> nodes) {
-        Set<String> others = nodes.stream().map(NodeInfo::peerId).collect(Collectors.toCollection(HashSet::new));
-        others.remove(self.peerId());
-        return others;
     }
 
     // --- requests from other threads, run on the maintenance thread ---

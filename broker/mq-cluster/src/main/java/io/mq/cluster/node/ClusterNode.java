@@ -12,7 +12,6 @@ import io.mq.cluster.ratis.RatisConfig;
 import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardReplica;
-import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.broker.BrokerStatus;
@@ -52,7 +51,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -106,8 +104,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private NodeInfo initialInfo;
     private volatile RatisNode ratis;
 
-    /** The components of each shard. Initially empty, and set before this node answers other nodes. */
-    private volatile List<ShardComponents> shardComponents = List.of();
+    /** Initially empty, and set before this node answers other nodes. */
+    private volatile LocalShards local = new LocalShards(List.of());
 
     private volatile BrokerStatus status;
     private volatile LossMonitor losses;
@@ -221,8 +219,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         }
         ShardReplica replica = new ShardReplica(ratis, Integer.toString(shard));
         replicas.add(replica);
-        ReplicaLinks links =
-                new ReplicaLinks(replica, () -> peers, () -> shardComponents.get(shard), snapshots, this::tickSoon);
+        ReplicaLinks links = new ReplicaLinks(replica, () -> peers, () -> local.get(shard), snapshots, this::tickSoon);
         Optional<ProposalRoute> route = Optional.of(shards() > 1 ? links : new AdministrationRoute(links));
         return ratis.log(replica.shard(), checkpoint, links, route);
     }
@@ -247,15 +244,12 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     @Override
     public void opened(List<ShardData> shards) throws IOException {
-        shardComponents = IntStream.range(0, shards.size())
+        local = new LocalShards(IntStream.range(0, shards.size())
                 .mapToObj(shard -> components(shard, shards.get(shard)))
-                .toList();
-        losses = LossMonitor.open(directory, shardComponents, initialInfo.peerId(), () -> peers);
-        requestHandler = new NodeRequestHandler(
-                shardComponents.stream().collect(Collectors.toMap(ShardComponents::shard, components -> components)),
-                config.replicationFactor(),
-                ratis.electionTimeout(),
-                new Self());
+                .toList());
+        losses = LossMonitor.open(directory, local.all(), initialInfo.peerId(), () -> peers);
+        requestHandler =
+                new NodeRequestHandler(local.byName(), config.replicationFactor(), ratis.electionTimeout(), new Self());
         proposals = new ForwardedProposals(ratis, shards(), () -> status == null || !status.isDiskFull());
         // Connect to the other nodes before starting Ratis. Connecting detects a duplicate node id, and a node with a
         // duplicate id must never vote.
@@ -277,13 +271,13 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 directory,
                 ratis,
                 rollbacks,
-                shardComponents,
+                local.all(),
                 connected,
                 initialInfo,
                 identity,
                 task,
                 System::nanoTime);
-        handover = Optional.of(new LeadershipHandover(shardComponents, connected, () -> new Self().setDraining(true)));
+        handover = Optional.of(new LeadershipHandover(local.all(), connected, () -> new Self().setDraining(true)));
         losses.start(tasks, maintenance::self);
         administrator.connected(connected, maintenance::self);
         var unused = ticks.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -320,16 +314,12 @@ public final class ClusterNode implements NodeMembership, Closeable {
         serving.addProblemSource(losses::problems);
         serving.addWarningSource(maintenance::warnings);
         serving.addProblemSource(maintenance::shardProblems);
-        serving.addProblemSource(() -> shardComponents.stream()
-                .flatMap(components -> Stream.of(
-                        components.checksums().dispute(), components.fetcher().problem()))
-                .flatMap(Optional::stream)
-                .toList());
+        serving.addProblemSource(local::problems);
     }
 
     /** Lets tests delay one of this node's replicas. */
     ShardData data(int shard) {
-        return shardComponents.get(shard).data();
+        return local.get(shard).data();
     }
 
     private Peers connect() {
@@ -386,8 +376,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
             if (status != null) {
                 status.setFullVoter(maintenance.fullVoter());
             }
-            shardComponents.forEach(components -> components.snapshotServer().deleteExpired());
-            shardComponents.forEach(each -> each.fetcher().deleteLeftovers(each.replica()::isUpToDate, snapshots));
+            local.deleteUnusedSnapshots(snapshots);
         } catch (IOException | RuntimeException e) {
             maintenance.failed(e);
         }
@@ -485,7 +474,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
                     Optional.ofNullable(current).map(BrokerStatus::delivery),
                     Optional.ofNullable(current).map(BrokerStatus::resources),
                     current == null ? problems() : current.health().problems(),
-                    shardStates(),
+                    local.states(),
                     Optional.ofNullable(current).map(node -> node.fsyncLatency().worst()),
                     maintenance != null && maintenance.isKeepingUp(),
                     maintenance != null && maintenance.reachesAll(),
@@ -539,21 +528,6 @@ public final class ClusterNode implements NodeMembership, Closeable {
         }
     }
 
-    /** Returns the status of each shard that has a replica on this node. */
-    private Map<String, ShardStatus> shardStates() {
-        Map<String, ShardStatus> states = new TreeMap<>();
-        for (ShardComponents components : shardComponents) {
-            try {
-                if (components.replica().exists()) {
-                    states.put(components.shard(), components.replica().status());
-                }
-            } catch (IOException e) {
-                LOG.log(Level.DEBUG, "The replica is not available", e);
-            }
-        }
-        return states;
-    }
-
     // --- called from any thread ---
 
     @Override
@@ -584,23 +558,12 @@ public final class ClusterNode implements NodeMembership, Closeable {
 
     private boolean allNodesMatch(Predicate<NodeInfo> predicate) {
         Peers current = peers;
-        if (current == null) {
-            return false;
-        }
-        // Check every reachable node, including nodes that are still joining. Otherwise the cluster could start using a
-        // feature that a joining node lacks, and would then have to reject that node.
-        if (!current.present().stream().allMatch(predicate)) {
-            return false;
-        }
-        Set<String> present = current.present().stream().map(NodeInfo::peerId).collect(Collectors.toSet());
-        Map<String, ShardStatus> states = shardStates();
-        return states.size() == shardComponents.size()
-                && states.values().stream().allMatch(shard -> present.containsAll(shard.replicas()));
+        return current != null && local.allNodesMatch(current.present(), predicate);
     }
 
     @Override
     public Optional<SegmentCopy.Replicas> replicaSegments() {
-        return Optional.of(new ReplicaSegments(peers, shardComponents, nodeId(), config.snapshotBytesPerSecond()));
+        return Optional.of(new ReplicaSegments(peers, local.all(), nodeId(), config.snapshotBytesPerSecond()));
     }
 
     @Override
@@ -689,7 +652,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
         if (maintenance != null) {
             maintenance.close();
         }
-        shardComponents.forEach(components -> components.snapshotServer().close());
+        local.closeSnapshots();
         if (proposals != null) {
             proposals.close();
         }

@@ -7,7 +7,6 @@ import io.mq.cluster.ratis.ShardReplica.Progress;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterStatistics;
-import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.error.Deadlines;
 import io.mq.core.file.FsyncLatency;
 import java.io.IOException;
@@ -18,15 +17,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
  * The maintenance task for this node's replica of one shard. Creates the replica, asks the leader to add it to the Raft
- * group, checks its health and tracks the leader.
+ * group, and checks its health.
  *
  * <p>Confined to one thread, except for the status methods.
  */
@@ -41,9 +38,6 @@ final class ReplicaMaintenance {
      * to make the promotion take effect.
      */
     private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(2);
-
-    /** How long a leader's in-flight messages may keep arriving after the leader has left the JGroups view. */
-    private static final Duration IN_FLIGHT_GRACE = Duration.ofMillis(100);
 
     /** How long an unhealthy leader leaves its replacement to the coordinator. Two candidates would split the vote. */
     private static final Duration SUCCESSOR_DELAY = Duration.ofSeconds(1);
@@ -64,27 +58,14 @@ final class ReplicaMaintenance {
     private final FullDiskRecovery fullDisk;
     private final LagDetector lag;
     private final ShardMonitor monitor;
+    private final LeaderTracker leaders;
     private final Duration successorDelay;
-
-    /** All members seen since startup, by peer id. */
-    private final Map<String, NodeInfo> knownMembers = new HashMap<>();
-
-    private volatile Optional<NodeInfo> otherLeader = Optional.empty();
 
     /**
      * When this replica began to wait for its promotion to voter to take effect. Reset to the current time while no
      * promotion is pending, and whenever the Raft log is reopened.
      */
     private long votingNanos;
-
-    /** The latest Raft term in which this node saw the shard's leader in the JGroups view. */
-    private long seenTerm = -1;
-
-    /**
-     * When this node noticed that the leader of term {@link #seenTerm} had left the JGroups view. Empty while that
-     * leader is in the view.
-     */
-    private OptionalLong lostNanos = OptionalLong.empty();
 
     /**
      * Whether this replica has caught up with the leader at least once since startup. Until then the node reports that
@@ -112,9 +93,6 @@ final class ReplicaMaintenance {
     private volatile Availability availability = Availability.REPLICA_DOWN;
 
     private volatile String problem = "";
-    private volatile long term = -1;
-    private volatile Role role = Role.ABSENT;
-    private final AtomicLong elections = new AtomicLong();
 
     ReplicaMaintenance(ShardComponents components, Peers peers, ElectionTimeout election, LongSupplier nanoClock) {
         this.components = components;
@@ -124,6 +102,7 @@ final class ReplicaMaintenance {
         this.fullDisk = new FullDiskRecovery(components, nanoClock);
         this.lag = new LagDetector(components.shard(), election);
         this.monitor = new ShardMonitor(components.replica(), election, nanoClock);
+        this.leaders = new LeaderTracker(components, nanoClock);
         this.successorDelay = election.extend(SUCCESSOR_DELAY);
         this.votingNanos = nanoClock.getAsLong();
         this.successorNanos = votingNanos;
@@ -169,12 +148,12 @@ final class ReplicaMaintenance {
                 components.replica().suspend();
             }
             // The majority's term may be lower than this replica's.
-            term = -1;
-            return closed(LossMonitor.FROZEN, reportedLeader(members, others));
+            leaders.forgetTerm();
+            return closed(LossMonitor.FROZEN, leaders.reportedLeader(members, others));
         }
         if (fullDisk.step()) {
             isUpToDate = false;
-            return closed(FullDiskRecovery.PROBLEM, reportedLeader(members, others));
+            return closed(FullDiskRecovery.PROBLEM, leaders.reportedLeader(members, others));
         }
         // If the replica or its disk is stalled, reopen its log only if the log is already closed. Closing it would
         // hang, because that waits until all committed entries are applied.
@@ -182,7 +161,7 @@ final class ReplicaMaintenance {
             reopenIfNeeded();
         }
         if (!components.replica().isOpen()) {
-            return closed(LOG_HAS_ENDED, reportedLeader(members, others));
+            return closed(LOG_HAS_ENDED, leaders.reportedLeader(members, others));
         }
         isLogClosed = false;
         ShardStatus status = components.replica().status();
@@ -202,7 +181,7 @@ final class ReplicaMaintenance {
         // A replica with a stalled disk cannot learn the new leader from Ratis, but must point its clients there.
         ShardStatus known = isLagging() ? atLeader.map(status::withLeaderOf).orElse(status) : status;
         updateAvailability(self, members, known);
-        updateLeader(self, members, known);
+        leaders.update(self, members, known);
         long now = nanoClock.getAsLong();
         if (isFit() || known.roleOf(self.peerId()) != Role.LEADER) {
             successorNanos = now;
@@ -235,21 +214,13 @@ final class ReplicaMaintenance {
         components.replica().setLagging(leadsAnyShard ? isStalled || lag.isBehind() : isLagging);
     }
 
-    /** Returns the member that says that it leads the shard. A closed Raft log cannot tell. */
-    private Optional<NodeInfo> reportedLeader(List<NodeInfo> members, List<Sample> others) {
-        return PeerStates.ofLeader(others, shard(), term)
-                .flatMap(leader -> members.stream()
-                        .filter(member -> member.peerId().equals(leader.peerId()))
-                        .findAny());
-    }
-
     /** @param leader the node to which calls are forwarded meanwhile */
     private Optional<ShardStatus> closed(String why, Optional<NodeInfo> leader) {
         isLogClosed = true;
         availability = Availability.REPLICA_DOWN;
         problem = why;
         whyUnfit = Optional.of(why);
-        stepAside(leader);
+        leaders.stepAside(leader);
         return Optional.empty();
     }
 
@@ -300,16 +271,6 @@ final class ReplicaMaintenance {
                 .filter(node -> node.mayLead() && status.voters().contains(node.peerId()))
                 .filter(node -> lags.getOrDefault(node.peerId(), Long.MAX_VALUE) == 0)
                 .findFirst();
-    }
-
-    /**
-     * Returns whether this replica is the Raft leader but must not serve clients, because its state has diverged from
-     * the other replicas. A shard's only voter is exempt.
-     */
-    private boolean isDivergedLeader(ShardStatus status) {
-        return status.isLeading()
-                && status.voters().size() > 1
-                && components.checksums().whyDiverged().isPresent();
     }
 
     private void reopenIfNeeded() throws IOException {
@@ -366,58 +327,6 @@ final class ReplicaMaintenance {
         availability = next;
     }
 
-    private void updateLeader(NodeInfo self, List<NodeInfo> members, ShardStatus status) throws IOException {
-        members.forEach(member -> knownMembers.put(member.peerId(), member));
-        // Between this node's election and its first commit, calls wait as if there were no leader.
-        otherLeader = status.leader().isEmpty() || status.roleOf(self.peerId()) == Role.LEADER
-                ? Optional.empty()
-                : findAlive(status.leader().get(), status.term(), members);
-        Optional<NodeAddresses> leader = otherLeader.map(NodeInfo::addresses);
-        if (term >= 0 && status.term() > term) {
-            elections.incrementAndGet();
-        }
-        term = status.term();
-        if (role != Role.LEADER && status.roleOf(self.peerId()) == Role.LEADER) {
-            LOG.log(Level.INFO, "Shard {0}, term {1}: {2} was elected", shard(), Long.toString(term), self.peerId());
-        }
-        role = status.roleOf(self.peerId());
-        boolean isBarred = isDivergedLeader(status) || !components.clocks().isSet();
-        if (components.leadership().update(status.isLeading() && !isBarred, isBarred ? Optional.empty() : leader)) {
-            LOG.log(
-                    Level.INFO,
-                    "Shard {0}, term {1}: {2} leads",
-                    shard(),
-                    Long.toString(term),
-                    status.leader()
-                            .filter(peer -> status.isLeading() || leader.isPresent())
-                            .orElse("nobody"));
-        }
-    }
-
-    /**
-     * Returns the leader, or empty if it appears to have failed.
-     *
-     * <p>A leader that has left the JGroups view has not necessarily failed. The cluster coordinator defines the view,
-     * and may be the only node that cannot reach the leader. The leader therefore still counts as alive if it has won
-     * an election or contacted this replica since it left the view.
-     */
-    private Optional<NodeInfo> findAlive(String leader, long leaderTerm, List<NodeInfo> members) throws IOException {
-        if (members.stream().anyMatch(member -> member.peerId().equals(leader))) {
-            seenTerm = leaderTerm;
-            lostNanos = OptionalLong.empty();
-        } else if (leaderTerm <= seenTerm) {
-            long now = nanoClock.getAsLong();
-            if (lostNanos.isEmpty()) {
-                lostNanos = OptionalLong.of(now);
-            }
-            Duration lost = Duration.ofNanos(now - lostNanos.getAsLong());
-            if (components.replica().sinceLeaderWasHeard().compareTo(lost.minus(IN_FLIGHT_GRACE)) >= 0) {
-                return Optional.empty();
-            }
-        }
-        return Optional.ofNullable(knownMembers.get(leader));
-    }
-
     /** Mentions recovery only without a majority, because it can lose data. */
     static String whyNoLeader(ShardStatus status, List<String> reachablePeers) {
         return status.isMajority(reachablePeers)
@@ -433,13 +342,7 @@ final class ReplicaMaintenance {
 
     void clearLeader() {
         monitor.replication().suspend();
-        stepAside(Optional.empty());
-    }
-
-    private void stepAside(Optional<NodeInfo> leader) {
-        otherLeader = leader;
-        role = Role.ABSENT;
-        components.leadership().update(false, leader.map(NodeInfo::addresses));
+        leaders.stepAside(Optional.empty());
     }
 
     // --- called from any thread ---
@@ -450,7 +353,7 @@ final class ReplicaMaintenance {
     }
 
     Optional<NodeInfo> otherLeader() {
-        return otherLeader;
+        return leaders.otherLeader();
     }
 
     Availability availability() {
@@ -475,9 +378,9 @@ final class ReplicaMaintenance {
         }
         return new ClusterStatistics.Shard(
                 shard(),
-                role,
-                term,
-                elections.get(),
+                leaders.role(),
+                leaders.term(),
+                leaders.elections(),
                 lags,
                 monitor.replication().report().failingVoters(),
                 monitor.replication().report().isQuorumLost(),

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.election.ElectionHistory;
 import io.mq.cluster.node.PeerStates.Sample;
 import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardReplica;

@@ -1,4 +1,4 @@
-package io.mq.cluster.node;
+package io.mq.cluster.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +25,7 @@ class RepeatedElectionsTest {
     private CpuThrottling throttling = CpuThrottling.NONE;
     private final ElectionHistory history = new ElectionHistory(ElectionTimeout.DEFAULT, clock::get);
     private final ElectionDiagnosis diagnosis =
-            new ElectionDiagnosis(ElectionTimeout.DEFAULT, () -> throttling, gcMillis::get, clock::get);
+            new ElectionDiagnosis(ElectionTimeout.DEFAULT, 250, () -> throttling, gcMillis::get, clock::get);
     private long term;
 
     private void passTerms(Optional<String> leader, long silenceMillis, boolean wasPaused) {

@@ -1,4 +1,4 @@
-package io.mq.cluster.node;
+package io.mq.cluster.election;
 
 import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardStatus;
@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Confined to one thread.
  */
-final class ElectionHistory {
+public final class ElectionHistory {
 
     static final Duration WINDOW = Duration.ofMinutes(5);
 
@@ -32,7 +32,7 @@ final class ElectionHistory {
 
     private boolean hadContact;
 
-    ElectionHistory(ElectionTimeout timeout, LongSupplier nanoClock) {
+    public ElectionHistory(ElectionTimeout timeout, LongSupplier nanoClock) {
         this.timeout = timeout;
         this.nanoClock = nanoClock;
     }
@@ -43,7 +43,7 @@ final class ElectionHistory {
      * @param silence the time since the leader was heard; zero on the leader
      * @param wasPaused whether this process has just been paused, and so could not notice a silence
      */
-    void step(ShardStatus status, Duration silence, boolean wasPaused) {
+    public void step(ShardStatus status, Duration silence, boolean wasPaused) {
         if (term < 0 && status.leader().isEmpty()) {
             return;
         }
@@ -60,7 +60,7 @@ final class ElectionHistory {
     }
 
     /** Returns the time of the last election, or empty unless there have been repeated ones. */
-    OptionalLong lastRepeatNanos() {
+    public OptionalLong lastRepeatNanos() {
         boolean isRepeating =
                 elections.size() == REPEATED && nanoClock.getAsLong() - elections.element() < WINDOW.toNanos();
         return isRepeating ? OptionalLong.of(elections.getLast()) : OptionalLong.empty();

@@ -1,4 +1,4 @@
-package io.mq.cluster.node;
+package io.mq.cluster.election;
 
 import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.core.file.FsyncLatency;
@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *
  * <p>Confined to the maintenance thread, except for {@link #problem}.
  */
-final class ElectionDiagnosis {
+public final class ElectionDiagnosis {
 
     private static final Logger LOG = System.getLogger(ElectionDiagnosis.class.getName());
 
@@ -55,6 +55,7 @@ final class ElectionDiagnosis {
     private record Evidence(long value, long nanos) {}
 
     private final ElectionTimeout timeout;
+    private final long tickMillis;
     private final Supplier<CpuThrottling> throttling;
     private final LongSupplier gcMillis;
     private final LongSupplier nanoClock;
@@ -72,10 +73,12 @@ final class ElectionDiagnosis {
 
     ElectionDiagnosis(
             ElectionTimeout timeout,
+            long tickMillis,
             Supplier<CpuThrottling> throttling,
             LongSupplier gcMillis,
             LongSupplier nanoClock) {
         this.timeout = timeout;
+        this.tickMillis = tickMillis;
         this.throttling = throttling;
         this.gcMillis = gcMillis;
         this.nanoClock = nanoClock;
@@ -83,13 +86,15 @@ final class ElectionDiagnosis {
         this.pausedNanos = throttlingNanos - timeout.max().toNanos();
     }
 
-    static ElectionDiagnosis ofThisProcess(ElectionTimeout timeout, LongSupplier nanoClock) {
+    /** @param tickMillis the planned pause between two steps */
+    public static ElectionDiagnosis ofThisProcess(ElectionTimeout timeout, long tickMillis, LongSupplier nanoClock) {
         // ZGC and Shenandoah report their concurrent work as cycles, which pause nothing.
         List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .filter(collector -> !collector.getName().endsWith("Cycles"))
                 .toList();
         return new ElectionDiagnosis(
                 timeout,
+                tickMillis,
                 () -> CpuThrottling.read(Path.of("/")),
                 () -> collectors.stream()
                         .mapToLong(GarbageCollectorMXBean::getCollectionTime)
@@ -97,11 +102,11 @@ final class ElectionDiagnosis {
                 nanoClock);
     }
 
-    void beginStep(FsyncLatency disk) {
+    public void beginStep(FsyncLatency disk) {
         long now = nanoClock.getAsLong();
         // Heartbeats are sent after half the timeout, so a delay of the other half can cause an election.
         long harmfulMillis = timeout.min().toMillis() / 2;
-        long lateMillis = Duration.ofNanos(now - idleNanos.orElse(now)).toMillis() - ClusterNode.TICK_MILLIS;
+        long lateMillis = Duration.ofNanos(now - idleNanos.orElse(now)).toMillis() - tickMillis;
         idleNanos = OptionalLong.empty();
         if (lateMillis >= harmfulMillis) {
             boolean isGc = gcMillis.getAsLong() - idleGcMillis >= lateMillis / 2;
@@ -123,12 +128,12 @@ final class ElectionDiagnosis {
     }
 
     /** Returns whether this process was paused so recently that a new term may be the result. */
-    boolean wasPaused() {
+    public boolean wasPaused() {
         return nanoClock.getAsLong() - pausedNanos < timeout.max().toNanos();
     }
 
     /** @param shards the time of the last election in each shard that has repeated ones */
-    void endStep(Map<String, Long> shards) {
+    public void endStep(Map<String, Long> shards) {
         Optional<String> next = shards.isEmpty() ? Optional.empty() : Optional.of(explain(shards));
         if (problem.isEmpty()) {
             next.ifPresent(text -> LOG.log(Level.WARNING, text));
@@ -156,7 +161,7 @@ final class ElectionDiagnosis {
                         timeout.min().toMillis());
     }
 
-    Optional<String> problem() {
+    public Optional<String> problem() {
         return problem;
     }
 }

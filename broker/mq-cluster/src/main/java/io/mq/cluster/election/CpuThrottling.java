@@ -1,4 +1,4 @@
-package io.mq.cluster.node;
+package io.mq.cluster.election;
 
 import java.io.IOException;
 import java.nio.file.Files;
