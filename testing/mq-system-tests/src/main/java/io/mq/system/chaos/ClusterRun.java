@@ -287,6 +287,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         // message.
         List<Long> before = clocks.stream().map(GapClock::progressCount).toList();
         await(
+                CATCH_UP_LIMIT,
                 () -> IntStream.range(0, clocks.size())
                         .allMatch(i -> clocks.get(i).progressCount() > before.get(i)),
                 () -> "all nodes are ready after %s, but a producer or consumer at a healthy node has made no progress"
@@ -306,6 +307,7 @@ public final class ClusterRun extends Campaign<ClusterReport> {
         List<Long> ends = workload.acknowledgedEnds();
         for (GroupLedger group : workload.groups()) {
             await(
+                    CATCH_UP_LIMIT,
                     () -> group.isSentUpTo(ends),
                     () -> "%s has not received all messages up to %s".formatted(group, ends));
         }
@@ -322,16 +324,17 @@ public final class ClusterRun extends Campaign<ClusterReport> {
     private void awaitFirstMessages(List<GapClock> clocks) throws InterruptedException, StuckException {
         clocks.forEach(GapClock::begin);
         await(
+                Fault.READY_LIMIT,
                 () -> clocks.stream().allMatch(clock -> clock.progressCount() >= MESSAGES_BEFORE_FAULT),
                 () -> "all nodes are ready before the fault, but a producer or consumer has made too little progress");
     }
 
-    private void await(BooleanSupplier condition, Supplier<String> otherwise)
+    private void await(Duration limit, BooleanSupplier condition, Supplier<String> otherwise)
             throws InterruptedException, StuckException {
-        long end = System.nanoTime() + CATCH_UP_LIMIT.toNanos();
+        long end = System.nanoTime() + limit.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw cluster.stuck("%s after %s".formatted(otherwise.get(), CATCH_UP_LIMIT));
+                throw cluster.stuck("%s after %s".formatted(otherwise.get(), limit));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

@@ -18,7 +18,8 @@ final class JmsApplication extends JavaApplication {
 
     @Override
     public void start(Cluster cluster, int partitions) {
-        createTopic(cluster, partitions);
+        // A JMS queue has one partition by default.
+        createTopic(cluster, 1);
         MqConnectionFactory factory = new MqConnectionFactory(String.join(",", cluster.grpcAddresses()));
         Login login = cluster.login();
         login.user().ifPresent(user -> {

@@ -196,7 +196,7 @@ public final class LogWorkload implements Workload {
     /** Like {@link #light}, with a quarter of the messages. */
     public static LogWorkload trickle(long seed, int rebalancingGroups) {
         return keepingUp(
-                seed, rebalancingGroups, new Pace(1, Duration.ofMillis(600)), new Pace(10, Duration.ofSeconds(2)));
+                seed, rebalancingGroups, new Pace(1, Duration.ofMillis(600)), new Pace(4, Duration.ofMillis(800)));
     }
 
     private static LogWorkload keepingUp(long seed, int rebalancingGroups, Pace singles, Pace bursts) {
