@@ -112,8 +112,7 @@ final class ClusterMaintenance {
         diagnosis.beginStep(disk);
         // A node that is fetching a snapshot of any shard should lead no shard until it has finished.
         boolean isBehind = shards.stream().anyMatch(ReplicaMaintenance::isFetchingSnapshot);
-        hasBeenReady |= isReady();
-        updateFitness(canServe && hasBeenReady && !isBehind && shards.stream().noneMatch(ReplicaMaintenance::isDown));
+        updateFitness(canServe && !isBehind);
         updateFeatureLevel();
         snapshotProblem = isBehind ? FETCHING_SNAPSHOT : "";
         List<NodeInfo> present = peers.present();
@@ -128,6 +127,8 @@ final class ClusterMaintenance {
         if (identity.isPresent() && identity.get().standing() == Standing.REMOVED) {
             problem = WAS_REMOVED;
         }
+        // A leader that announced its readiness one step late could lose its shards to a follower.
+        updateFitness(canServe && !isBehind);
         Map<String, Long> repeating = new LinkedHashMap<>();
         shards.forEach(shard ->
                 shard.monitor().elections().lastRepeatNanos().ifPresent(nanos -> repeating.put(shard.shard(), nanos)));
@@ -139,7 +140,9 @@ final class ClusterMaintenance {
         peers.announce(next);
     }
 
-    private void updateFitness(boolean isFit) {
+    private void updateFitness(boolean canServe) {
+        hasBeenReady |= isReady();
+        boolean isFit = canServe && hasBeenReady && shards.stream().noneMatch(ReplicaMaintenance::isDown);
         if (self.isFit() != isFit) {
             LOG.log(
                     Level.INFO,
@@ -204,10 +207,13 @@ final class ClusterMaintenance {
         if (!ratis.isStarted()) {
             ratis.start(current.cluster());
         }
+        List<NodeInfo> members =
+                present.stream().filter(node -> node.isIn(current.cluster())).toList();
         for (ReplicaMaintenance shard : shards) {
             if (!shard.hasReplica()) {
                 if (current.standing() == Standing.MEMBER) {
                     problem = LOG_IS_GONE;
+                    coordinate(members, peerStates.poll(self, members, disk), Map.of(), disk);
                     return;
                 }
                 shard.createReplica(current.standing());
@@ -218,19 +224,19 @@ final class ClusterMaintenance {
             // join those groups.
             announce(self.withCluster(current.cluster()));
         }
-        List<NodeInfo> members =
-                present.stream().filter(node -> node.isIn(current.cluster())).toList();
         connector.updateAddresses(members);
-        if (removal.isRemoved()) {
+        List<PeerStates.Sample> others = peerStates.poll(self, members, disk);
+        if (removal.isRemoved() && !RemovalDetector.isStillNeeded(self, members, others)) {
             leave();
         } else {
-            participate(current, members, disk);
+            participate(current, members, others, disk);
         }
     }
 
-    private void participate(ClusterIdentity current, List<NodeInfo> members, FsyncLatency disk) throws IOException {
+    private void participate(
+            ClusterIdentity current, List<NodeInfo> members, List<PeerStates.Sample> others, FsyncLatency disk)
+            throws IOException {
         problem = "";
-        List<PeerStates.Sample> others = peerStates.poll(self, members, disk);
         Map<String, ShardStatus> open = new TreeMap<>();
         for (ReplicaMaintenance shard : shards) {
             shard.step(self, members, others, disk, RollbackRecovery.mayJoin(current, shard.shard(), others))
@@ -255,17 +261,30 @@ final class ClusterMaintenance {
             saveIdentity(current.with(Standing.MEMBER));
         }
         connector.reconnectReturned(self, members, others);
-        // Leave out nodes without a replica. The first node in this list becomes the cluster coordinator, and a removed
-        // node that is still in the JGroups view would do none of the coordinator's work.
-        List<NodeInfo> replicaNodes = members.stream()
-                .filter(node -> open.values().stream()
-                        .anyMatch(status -> status.replicas().contains(node.peerId())))
-                .toList();
-        connector.connect(self, replicaNodes);
+        connector.connect(self, withReplicas(members, open));
+        coordinate(members, others, open, disk);
+    }
+
+    /** A node stays the coordinator when its own Raft logs close, so it then relies on the other nodes' reports. */
+    private void coordinate(
+            List<NodeInfo> members, List<PeerStates.Sample> others, Map<String, ShardStatus> open, FsyncLatency disk) {
+        Map<String, ShardStatus> known = new TreeMap<>(PeerStates.newestShards(others));
+        known.putAll(open);
+        // The first node in this list is the cluster coordinator. A removed node that is still in the JGroups view
+        // would
+        // do none of the coordinator's work.
+        List<NodeInfo> replicaNodes = withReplicas(members, known);
         coordinator.setBalancing(!disk.wasRecentlySlow()
                 && others.stream().allMatch(other -> other.state().reachesAll()));
-        coordinator.step(self.nodeId(), replicaNodes, open);
-        voters.step(self.nodeId(), replicaNodes, open);
+        coordinator.step(self.nodeId(), replicaNodes, known);
+        voters.step(self.nodeId(), replicaNodes, known);
+    }
+
+    private static List<NodeInfo> withReplicas(List<NodeInfo> members, Map<String, ShardStatus> shards) {
+        return members.stream()
+                .filter(node -> shards.values().stream()
+                        .anyMatch(status -> status.replicas().contains(node.peerId())))
+                .toList();
     }
 
     /**

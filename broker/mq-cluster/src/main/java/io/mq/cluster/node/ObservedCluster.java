@@ -43,7 +43,7 @@ record ObservedCluster(NodeInfo self, List<NodeInfo> present, Map<NodeInfo, Node
     Optional<ShardStatus> shard(String name) {
         return states.values().stream()
                 .flatMap(state -> state.shard(name).stream())
-                .max(Comparator.comparingLong(ShardStatus::term).thenComparing(ShardStatus::isLeading));
+                .max(ShardStatus.BY_RECENCY);
     }
 
     /** Returns the node that leads a shard, if it is known and reachable. */

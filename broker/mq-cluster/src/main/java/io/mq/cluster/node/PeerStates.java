@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Polls the other nodes' states in the background. They tell this node what its own replicas cannot: Ratis learns of a
@@ -94,6 +96,14 @@ final class PeerStates {
         return shard.isMajority(rest)
                 ? Optional.empty()
                 : full.stream().map(ClusterIdentity::nodeOf).findFirst();
+    }
+
+    /** Returns the most recent status of each shard, by shard name. */
+    static Map<String, ShardStatus> newestShards(List<Sample> samples) {
+        return samples.stream()
+                .flatMap(sample -> sample.state.shards().entrySet().stream())
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, Map.Entry::getValue, BinaryOperator.maxBy(ShardStatus.BY_RECENCY)));
     }
 
     /** Returns the response of the node that leads a shard, unless its term is older than {@code termMin}. */

@@ -85,6 +85,21 @@ final class RemovalDetector {
         }
     }
 
+    /**
+     * Returns whether a shard may still need this node's vote. A node is removed from one shard after another, and each
+     * removal needs a majority of the old voters too.
+     */
+    static boolean isStillNeeded(NodeInfo self, List<NodeInfo> members, List<PeerStates.Sample> others) {
+        List<String> rest = members.stream()
+                .map(NodeInfo::peerId)
+                .filter(peer -> !peer.equals(self.peerId()))
+                .toList();
+        return others.isEmpty()
+                || PeerStates.newestShards(others).values().stream()
+                        .anyMatch(shard -> !shard.isConfigurationCommitted()
+                                || (shard.voters().contains(self.peerId()) && !shard.isMajority(rest)));
+    }
+
     static boolean hasReplicaOn(String nodeId, ShardStatus shard) {
         return shard.replicas().stream().map(ClusterIdentity::nodeOf).anyMatch(nodeId::equals);
     }

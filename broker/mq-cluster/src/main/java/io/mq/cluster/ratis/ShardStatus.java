@@ -5,6 +5,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,10 @@ public record ShardStatus(
         boolean isConfigurationCommitted,
         LogEnd end,
         Map<String, Long> matchIndexes) {
+
+    /** Orders reports from outdated to current. Within a term, the leader knows best. */
+    public static final Comparator<ShardStatus> BY_RECENCY =
+            Comparator.comparingLong(ShardStatus::term).thenComparing(ShardStatus::isLeading);
 
     /** Returns the voters and the observers. */
     public Set<String> replicas() {
