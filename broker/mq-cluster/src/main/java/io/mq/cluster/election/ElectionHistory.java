@@ -3,6 +3,7 @@ package io.mq.cluster.election;
 import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardStatus;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.OptionalLong;
@@ -30,7 +31,11 @@ public final class ElectionHistory {
     /** Negative until the first leader is known, because a cold start may take several terms. */
     private long term = -1;
 
-    private boolean hadContact;
+    /** Whether the last known leader had fallen silent. */
+    private boolean wasSilent;
+
+    /** When this replica was first found without a leader. Empty while it has one. */
+    private OptionalLong leaderlessNanos = OptionalLong.empty();
 
     public ElectionHistory(ElectionTimeout timeout, LongSupplier nanoClock) {
         this.timeout = timeout;
@@ -40,23 +45,31 @@ public final class ElectionHistory {
     /**
      * Records the current term.
      *
-     * @param silence the time since the leader was heard; zero on the leader
+     * @param silence the time since the leader was heard; zero on the leader, and unlimited on a candidate
      * @param wasPaused whether this process has just been paused, and so could not notice a silence
      */
     public void step(ShardStatus status, Duration silence, boolean wasPaused) {
         if (term < 0 && status.leader().isEmpty()) {
             return;
         }
-        if (term >= 0 && status.term() > term && (!hadContact || wasPaused)) {
+        long now = nanoClock.getAsLong();
+        // Heartbeats are due after half the timeout. A limit of the whole timeout would often pass between two steps.
+        Duration limit = timeout.min().multipliedBy(3).dividedBy(4);
+        // The target of a transfer also drops its leader before it starts the new term, but only for a moment.
+        boolean wasLeaderless = now - leaderlessNanos.orElse(now) >= limit.toNanos();
+        if (term >= 0 && status.term() > term && (wasSilent || wasLeaderless || wasPaused)) {
             if (elections.size() == REPEATED) {
                 elections.remove();
             }
-            elections.add(nanoClock.getAsLong());
+            elections.add(now);
         }
         term = status.term();
-        // Heartbeats are due after half the timeout. A limit of the whole timeout would often pass between two steps.
-        hadContact = status.leader().isPresent()
-                && silence.compareTo(timeout.min().multipliedBy(3).dividedBy(4)) < 0;
+        if (status.leader().isPresent() && !silence.equals(ChronoUnit.FOREVER.getDuration())) {
+            wasSilent = silence.compareTo(limit) >= 0;
+            leaderlessNanos = OptionalLong.empty();
+        } else if (leaderlessNanos.isEmpty()) {
+            leaderlessNanos = OptionalLong.of(now);
+        }
     }
 
     /** Returns the time of the last election, or empty unless there have been repeated ones. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RepeatedElectionsTest {
 
@@ -31,11 +34,24 @@ class RepeatedElectionsTest {
     private void passTerms(Optional<String> leader, long silenceMillis, boolean wasPaused) {
         for (int i = 0; i <= ElectionHistory.REPEATED; i++) {
             term++;
-            history.step(
-                    new ShardStatus(false, term, leader, Set.of(), Set.of(), true, new LogEnd(1, 1), Map.of()),
-                    Duration.ofMillis(silenceMillis),
-                    wasPaused);
+            history.step(status(leader), Duration.ofMillis(silenceMillis), wasPaused);
         }
+    }
+
+    private ShardStatus status(Optional<String> leader) {
+        return new ShardStatus(false, term, leader, Set.of(), Set.of(), true, new LogEnd(1, 1), Map.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, false", "600, true"})
+    void candidacyCountsOnlyIfItOutlastsThatOfATransfer(long millis, boolean counts) {
+        for (term = 0; term <= ElectionHistory.REPEATED; term++) {
+            history.step(status(Optional.of("n1.1")), Duration.ZERO, false);
+            history.step(status(Optional.of("n1.1")), ChronoUnit.FOREVER.getDuration(), false);
+            history.step(status(Optional.empty()), ChronoUnit.FOREVER.getDuration(), false);
+            clock.addAndGet(Duration.ofMillis(millis).toNanos());
+        }
+        assertThat(history.lastRepeatNanos().isPresent()).isEqualTo(counts);
     }
 
     @Test
