@@ -102,6 +102,14 @@ public final class ShardMembership {
             return CompletableFuture.failedFuture(new IOException(
                     "'%s' leads shard %s and must remain a voter".formatted(demoted.get(), replica.shard())));
         }
+        // The leader and the coordinator may both replace a voter. Half of a swap would change the number of voters.
+        if (promoted.isPresent()
+                && demoted.isPresent()
+                && status.observers().contains(promoted.get())
+                        != status.voters().contains(demoted.get())) {
+            return CompletableFuture.failedFuture(new IOException(
+                    "the voters of shard %s have changed since the request".formatted(replica.shard())));
+        }
         return change(roles -> {
             promoted.ifPresent(peer -> Roles.move(peer, roles.observers, roles.voters));
             demoted.ifPresent(peer -> Roles.move(peer, roles.voters, roles.observers));

@@ -217,6 +217,13 @@ class ObserverTest {
         publish("two of three");
         assertThat(leader.membership().changeVoters(Optional.of("d"), Optional.of(gone.id())))
                 .succeedsWithin(SOON);
+        String third = leader.shard().status().voters().stream()
+                .filter(id -> !id.equals("d") && !id.equals(leader.id()))
+                .findAny()
+                .orElseThrow();
+        assertThat(leader.membership().changeVoters(Optional.of("d"), Optional.of(third)))
+                .as("an outdated swap, which would leave two voters")
+                .isCompletedExceptionally();
         publish("three of three");
         Replica back = group.start(gone.id());
         awaitObserver(back);
