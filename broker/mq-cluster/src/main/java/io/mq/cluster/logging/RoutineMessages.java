@@ -7,7 +7,10 @@ import java.util.regex.Pattern;
  * The warnings and errors that libraries log during normal starts, stops and leader changes. Where a real fault has the
  * same message, the rule also names the cause, so that the fault keeps its level.
  */
-final class RoutineMessages {
+public final class RoutineMessages {
+
+    /** Marks the message of a snapshot failure that mq has logged before passing it to Ratis. */
+    public static final String ALREADY_LOGGED = "already logged";
 
     private static final String RATIS = "org.apache.ratis.";
     private static final String JGROUPS = "org.jgroups.";
@@ -35,8 +38,10 @@ final class RoutineMessages {
             // A purge overtook an appender, so the follower gets a snapshot instead.
             rule(RATIS, "Failed readStateMachineData", "the Raft log has purged entry"),
             // RaftSnapshotFetcher has logged the cause, and reports repeated failures as a health problem.
-            rule(RATIS, "Failed to notify StateMachine to InstallSnapshot"),
+            rule(RATIS, "Failed to notify StateMachine to InstallSnapshot", ALREADY_LOGGED),
             rule(RATIS, "installSnapshot failed", "inProgressInstallSnapshotRequest: -1 "),
+            // The node is stopping, and starts no fetch.
+            rule(RATIS, "Failed to notify StateMachine to InstallSnapshot", "RejectedExecutionException"),
             // The previous leader's last requests arrive after an election.
             rule(RATIS, "Failed to recognize", "< currentTerm"),
             // The caller gets the same text as an error.

@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.logging.RoutineMessages;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.checkpoint.IncomingRaftSnapshot;
 import io.mq.core.checkpoint.IncomingRaftSnapshot.Sender;
@@ -142,7 +143,7 @@ final class RaftSnapshotFetcher {
             failed.incrementAndGet();
             lastFailure = Optional.of(new Failure(e.getMessage(), nanoClock.getAsLong(), lastFailure.isPresent()));
             LOG.log(Level.WARNING, "Could not install the snapshot from node {0}: {1}", nodeId, e.getMessage());
-            throw new CompletionException(e);
+            throw new CompletionException(RoutineMessages.ALREADY_LOGGED + ": " + e, e);
         }
     }
 

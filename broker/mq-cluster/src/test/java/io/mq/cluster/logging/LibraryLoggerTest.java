@@ -58,6 +58,17 @@ class LibraryLoggerTest {
                 .isEqualTo(Level.SEVERE);
     }
 
+    @Test
+    void failedSnapshotKeepsItsLevelUnlessItWasLoggedBefore() {
+        String ratis = "org.apache.ratis.server.Installing";
+        String message = "n1: Failed to notify StateMachine to InstallSnapshot. Exception: ";
+
+        assertThat(levelOfError(ratis, message + RoutineMessages.ALREADY_LOGGED, null))
+                .isEqualTo(Level.CONFIG);
+        assertThat(levelOfError(ratis, message + "java.lang.OutOfMemoryError", null))
+                .isEqualTo(Level.SEVERE);
+    }
+
     private static Level levelOfError(String name, String message, Throwable thrown) {
         List<Level> levels = new ArrayList<>();
         Logger target = Logger.getLogger(name);
