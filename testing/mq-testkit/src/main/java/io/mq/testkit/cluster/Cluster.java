@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 public final class Cluster implements Closeable {
 
     private static final long POLL_MILLIS = 200;
+    private static final Duration LEADER_WAIT = Duration.ofSeconds(30);
 
     private final Network network;
     private final List<Node> nodes = new ArrayList<>();
@@ -199,16 +200,25 @@ public final class Cluster implements Closeable {
         return RolesInLogs.elections(shard, nodes.stream().map(Node::log));
     }
 
-    /** Asks the first node for the leader of the first shard. Fails if there is none. */
+    /** Asks the first node for the leader of the first shard. Waits, because leaders move as nodes become ready. */
     public Node askLeader() throws IOException, InterruptedException {
+        long end = System.nanoTime() + LEADER_WAIT.toNanos();
+        Optional<Node> leader = describedLeader();
+        while (leader.isEmpty() && System.nanoTime() - end < 0) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            leader = describedLeader();
+        }
+        return leader.orElseThrow(() -> new IOException("the first shard has no leader"));
+    }
+
+    private Optional<Node> describedLeader() throws IOException, InterruptedException {
         JsonElement leader = JsonParser.parseString(nodes.get(0).rest("GET", "cluster", ""))
                 .getAsJsonObject()
                 .getAsJsonArray("shards")
                 .get(0)
                 .getAsJsonObject()
                 .get("leader");
-        return find(Optional.ofNullable(leader).map(JsonElement::getAsString))
-                .orElseThrow(() -> new IOException("the first shard has no leader"));
+        return find(Optional.ofNullable(leader).map(JsonElement::getAsString));
     }
 
     /** Returns the cluster coordinator, according to the nodes' logs. */
