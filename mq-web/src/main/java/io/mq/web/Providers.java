@@ -1,5 +1,6 @@
 package io.mq.web;
 
+import io.mq.web.filter.ConfirmingRequest;
 import io.mq.web.problem.ProblemMappers;
 import io.mq.web.request.JsonBody;
 import io.mq.web.request.Parameters;
@@ -27,6 +28,7 @@ final class Providers {
                                 Parameters.class,
                                 JsonBody.class,
                                 ResponseLimit.class,
+                                ConfirmingRequest.Withholding.class,
                                 ProblemMappers.BrokerErrorMapper.class,
                                 ProblemMappers.HttpErrorMapper.class,
                                 ProblemMappers.FallbackMapper.class),

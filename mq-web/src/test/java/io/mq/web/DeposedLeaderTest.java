@@ -1,17 +1,22 @@
 package io.mq.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.Router;
 import io.mq.core.cluster.KnownLeadership;
+import io.mq.core.cluster.Leadership;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +36,42 @@ class DeposedLeaderTest {
             node.broker().refusals().deferUntil(CompletableFuture.failedFuture(Router.noLeader()));
             assertThat(statuses(node)).containsExactly(503, 503, 503, 200);
         }
+    }
+
+    @Test
+    void refusalsWaitForTheBarrierWithoutAThread(@TempDir Path directory) throws Exception {
+        try (WebFixture node = new WebFixture(directory, Leadership.ALONE)) {
+            // On a busy machine, the barrier may time out before all requests have arrived.
+            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertRefusalsShareABarrier(node));
+        }
+    }
+
+    private void assertRefusalsShareABarrier(WebFixture node) {
+        CompletableFuture<Void> barrier = new CompletableFuture<>();
+        List<HttpRequest> requests = List.of(
+                request(node, "topics/t").DELETE().build(),
+                request(node, "topics/t/groups/g/receive")
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                        .build());
+        // More requests than the node has worker threads.
+        int count = 10;
+        AtomicInteger refused = new AtomicInteger();
+        node.beforeResponse = path -> {
+            if (refused.incrementAndGet() == count) {
+                barrier.complete(null);
+            }
+        };
+        node.broker().refusals().deferUntil(barrier);
+
+        var responses = IntStream.range(0, count)
+                .mapToObj(i -> client.sendAsync(requests.get(i % 2), HttpResponse.BodyHandlers.ofString()))
+                .toList();
+
+        assertThat(responses).allSatisfy(response -> {
+            assertThat(response.join().body()).contains("TOPIC_NOT_FOUND");
+            assertThat(response.join().statusCode()).isEqualTo(404);
+        });
     }
 
     private List<Integer> statuses(WebFixture node) throws Exception {

@@ -10,8 +10,6 @@ import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.mq.core.config.RequestOrigin;
-import io.mq.core.error.Failures;
-import io.mq.core.error.Reason;
 import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.Credentials;
@@ -121,7 +119,6 @@ public final class AuthInterceptor implements ServerInterceptor {
 
     private <Q> Listener<Q> refuse(ServerCall<Q, ?> call, Credentials credentials, Throwable reason) {
         ClientConnections.loginThrottleOf(call)
-                .filter(throttle -> !Failures.hasReason(reason, Reason.NOT_LEADER))
                 .filter(throttle -> !sessions.proxies().contains(peer(call.getAttributes())))
                 .ifPresent(throttle -> credentials.authorization().ifPresent(throttle::loginFailed));
         rejections.refuse(reason, loops.currentOrNext(), () -> StatusMapping.close(call, reason));

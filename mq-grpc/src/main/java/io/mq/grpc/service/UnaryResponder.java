@@ -2,6 +2,7 @@ package io.mq.grpc.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.mq.core.error.BrokerException;
 import io.mq.grpc.flow.OutboundFlow;
 import io.mq.grpc.flow.OutboundFlowInterceptor;
 import io.mq.grpc.transport.EventLoops;
@@ -84,7 +85,7 @@ public final class UnaryResponder {
      * thread and sends it.
      */
     <T> void compute(StreamObserver<T> caller, Supplier<T> call) {
-        send(caller, () -> caughtUp.get().thenApplyAsync(done -> call.get(), queries));
+        send(caller, () -> caughtUp.get().thenApplyAsync(done -> BrokerException.confirming(call), queries));
     }
 
     /**

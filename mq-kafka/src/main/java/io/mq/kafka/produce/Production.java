@@ -4,6 +4,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.kafka.LedPartition;
 import io.mq.core.broker.publish.Published;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
@@ -37,6 +38,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.ProduceResponse;
 
@@ -287,6 +289,26 @@ final class Production {
                     .setRecordErrors(records)
                     .setBaseOffset(ProduceResponse.INVALID_OFFSET);
             protectOrder(cause);
+            if (error.is(Errors.TOPIC_AUTHORIZATION_FAILED)
+                    && cause instanceof BrokerException denial
+                    && broker.refusals().isInDoubt(denial)) {
+                confirm(denial);
+            }
+        }
+
+        /** Makes the error retriable if this node may have lacked the latest access rules. */
+        private void confirm(BrokerException denial) {
+            open++;
+            var unused = broker.refusals()
+                    .confirm(denial)
+                    .thenApply(KafkaErrors::of)
+                    .thenAcceptAsync(
+                            error -> {
+                                result.setErrorCode(error.error().code()).setErrorMessage(error.message());
+                                open--;
+                                settle();
+                            },
+                            call.worker());
         }
 
         private void protectOrder(Throwable cause) {

@@ -206,7 +206,8 @@ final class Exchange implements Call {
         Set<Errors> errors = AbstractResponse.parseResponse(header.apiKey(), new ByteBufferAccessor(body), version())
                 .errorCounts()
                 .keySet();
-        hasDenial = !Collections.disjoint(errors, DENIALS);
+        // Produce confirms its own denials, because a disconnect would make the client repeat the stored batches.
+        hasDenial = header.apiKey() != ApiKeys.PRODUCE && !Collections.disjoint(errors, DENIALS);
         Errors error =
                 errors.stream().filter(code -> code != Errors.NONE).findFirst().orElse(Errors.NONE);
         connection.traffic().served(header.apiKey().name, error.name());

@@ -87,7 +87,9 @@ public class FrontFilter extends HttpFilter {
             // Reject CONNECT here. Its body never ends, so any code that read the body would block forever.
             sendProblem(HttpServletResponse.SC_NOT_IMPLEMENTED, request, response);
         } else if (READ_METHODS.contains(method) || RESOURCES.contains(request.getServletPath())) {
-            pass(readable, response, chain);
+            ConfirmingRequest confirming = ConfirmingRequest.wrap(readable, response, authenticator.refusals());
+            pass(confirming, response, chain);
+            confirming.afterDispatch();
         } else if (!isPage(request)) {
             sendProblem(HttpServletResponse.SC_NOT_FOUND, request, response);
         } else {

@@ -21,15 +21,11 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 
 /** Maps exceptions to HTTP responses for all resources. */
 public final class ProblemMappers {
 
     private static final Logger LOG = System.getLogger(ProblemMappers.class.getName());
-
-    /** A mapper cannot suspend its request, so it waits on a worker thread. Most of those threads must stay free. */
-    private static final Semaphore WAITING = new Semaphore(8);
 
     private ProblemMappers() {}
 
@@ -42,13 +38,16 @@ public final class ProblemMappers {
 
         @Override
         public Response toResponse(BrokerException e) {
-            return problemResponse(confirm(broker.refusals(), e));
+            return problemResponse(broker.refusals(), e);
         }
     }
 
     /** Maps the errors of JAX-RS: unknown paths, methods and media types. */
     @Provider
     public static final class HttpErrorMapper implements ExceptionMapper<WebApplicationException> {
+
+        @Inject
+        private Broker broker;
 
         @Context
         private Request request;
@@ -60,7 +59,7 @@ public final class ProblemMappers {
         public Response toResponse(WebApplicationException e) {
             Optional<BrokerException> refusal = refusalIn(e);
             if (refusal.isPresent()) {
-                return problemResponse(refusal.get());
+                return problemResponse(broker.refusals(), refusal.get());
             }
             Response.StatusType status = e.getResponse().getStatusInfo();
             if (status.getFamily() == Family.SUCCESSFUL || status.getFamily() == Family.REDIRECTION) {
@@ -94,7 +93,7 @@ public final class ProblemMappers {
 
         @Override
         public Response toResponse(Throwable e) {
-            return problemResponse(confirm(broker.refusals(), toBrokerException(e)));
+            return problemResponse(broker.refusals(), toBrokerException(e));
         }
     }
 
@@ -114,21 +113,11 @@ public final class ProblemMappers {
         return BrokerException.of(Reason.INTERNAL, "internal error: " + e);
     }
 
-    private static BrokerException confirm(RefusalCheck refusals, BrokerException refusal) {
-        if (!refusals.isInDoubt(refusal)) {
-            return refusal;
+    private static Response problemResponse(RefusalCheck refusals, BrokerException e) {
+        if (refusals.isInDoubt(e)) {
+            // ConfirmingRequest takes the entity, and responds later. JAX-RS would commit an error status at once.
+            return Response.ok(e, Problem.MEDIA_TYPE).build();
         }
-        if (!WAITING.tryAcquire()) {
-            return RefusalCheck.behind();
-        }
-        try {
-            return refusals.confirm(refusal).join();
-        } finally {
-            WAITING.release();
-        }
-    }
-
-    private static Response problemResponse(BrokerException e) {
         ResponseBuilder response = Problem.of(e).response();
         e.retryAfter().ifPresent(delay -> response.header(HttpHeaders.RETRY_AFTER, seconds(delay)));
         return response.build();

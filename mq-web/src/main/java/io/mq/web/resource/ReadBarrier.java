@@ -51,11 +51,7 @@ public class ReadBarrier {
             if (!isCaughtUp) {
                 throw BrokerException.notLeading("the cluster cannot reach consensus at the moment; retry");
             }
-            try {
-                return read.get();
-            } catch (BrokerException e) {
-                throw e.confirmed();
-            }
+            return BrokerException.confirming(read);
         });
     }
 

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Thrown when the broker rejects a request or cannot complete it. It carries a stable {@link Reason}, machine-readable
@@ -112,6 +113,15 @@ public final class BrokerException extends RuntimeException {
     /** Returns a copy for a refusal that was decided after a read barrier, and needs no other. */
     public BrokerException confirmed() {
         return new BrokerException(this, null, true);
+    }
+
+    /** Runs a read that follows a read barrier, and marks its refusal as {@link #confirmed}. */
+    public static <T> T confirming(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (BrokerException e) {
+            throw e.confirmed();
+        }
     }
 
     public boolean isConfirmed() {

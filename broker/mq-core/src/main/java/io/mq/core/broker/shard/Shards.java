@@ -4,6 +4,7 @@ import io.mq.batch.Partitioner;
 import io.mq.core.capacity.Capacities;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.deletion.Deletions;
+import io.mq.core.error.BrokerException;
 import io.mq.core.message.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
@@ -205,6 +206,7 @@ public final class Shards {
         Optional<Topic> known = state.topic(name).filter(topic -> partition < topic.partitions());
         return known.isPresent() || all.size() == 1
                 ? action.apply(known.orElseGet(() -> state.requireTopic(name)))
-                : caughtUp().thenCompose(done -> action.apply(state.requireTopic(name)));
+                : caughtUp()
+                        .thenCompose(done -> action.apply(BrokerException.confirming(() -> state.requireTopic(name))));
     }
 }
