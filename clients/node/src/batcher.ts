@@ -1,11 +1,12 @@
 import { randomInt } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Connection } from './connection';
-import { InvalidArgumentError, MqError, NotFoundError } from './errors';
+import { InvalidArgumentError, MqError, NotFoundError, UnavailableError } from './errors';
 import { murmur2 } from './hashes';
 import type { Published } from './messages';
 import { encodeBatch, type Outgoing } from './outgoing';
 import * as pb from './proto';
+import { SHARD_WAIT_MILLIS, ShardStatus } from './shards';
 import { IdempotentWriter } from './writer';
 
 /** Half of what every server accepts. */
@@ -26,6 +27,7 @@ export interface Outcomes {
 
 /** Assigns a topic's messages to partitions, and batches those that arrive while a request is in flight. */
 export class TopicBatcher {
+  readonly #shards: ShardStatus;
   readonly #writer: IdempotentWriter;
   readonly #unassigned: Outgoing[] = [];
   /** Each has a loop that sends it. */
@@ -41,7 +43,8 @@ export class TopicBatcher {
     private readonly topic: string,
     private readonly outcomes: Outcomes,
   ) {
-    this.#writer = new IdempotentWriter(connection, topic);
+    this.#shards = new ShardStatus(connection, topic);
+    this.#writer = new IdempotentWriter(connection, topic, this.#shards);
   }
 
   add(message: Outgoing): void {
@@ -51,16 +54,36 @@ export class TopicBatcher {
   async #assignAll(): Promise<void> {
     // The messages of one turn of the event loop share a batch.
     await nextTurn();
-    while (this.#unassigned[0] && performance.now() >= this.#refreshAt) {
+    while (this.#unassigned[0]) {
       const { deadline } = this.#unassigned[0];
       try {
-        await this.#describe(deadline);
+        if (await this.#tryRefresh(deadline)) break;
       } catch (error) {
         if (error instanceof MqError) error.outcomeUnknown = false; // No message was sent.
         this.#fail(takeWhile(this.#unassigned, (next) => next.deadline <= deadline + DEADLINE_SPREAD_MILLIS), error);
       }
     }
     for (const message of this.#unassigned.splice(0)) this.#assign(message);
+  }
+
+  async #tryRefresh(deadline: number): Promise<boolean> {
+    await this.#shards.checkIfDue(deadline);
+    const { latest } = this.#shards;
+    if (latest && this.#shards.isDegraded()) {
+      // DescribeTopic needs all shards.
+      this.#partitions = latest.partitions;
+      this.#messageBytesMax = latest.messageBytesMax;
+      this.#writer.deduplicationWindow = pb.toMillis(latest.deduplicationWindow);
+    } else if (performance.now() >= this.#refreshAt) {
+      const until = this.#shards.isSharded() ? Math.min(deadline, performance.now() + SHARD_WAIT_MILLIS) : deadline;
+      try {
+        await this.#describe(until);
+      } catch (error) {
+        if (until === deadline || !(error instanceof UnavailableError) || !error.retryable) throw error;
+        return false;
+      }
+    }
+    return true;
   }
 
   async #describe(deadline: number): Promise<void> {
@@ -89,12 +112,27 @@ export class TopicBatcher {
 
   #partitionOf({ key, size }: Outgoing): number {
     if (key) return (murmur2(key) & 0x7fffffff) % this.#partitions;
-    if (this.#stickyBytes >= STICKY_BYTES || !this.#queues.get(this.#sticky % this.#partitions)?.length) {
-      this.#sticky++;
+    const current = this.#sticky % this.#partitions;
+    if (this.#stickyBytes >= STICKY_BYTES || !this.#queues.get(current)?.length || !this.#shards.isAvailable(current)) {
+      this.#sticky = this.#nextPartition();
       this.#stickyBytes = 0;
     }
     this.#stickyBytes += size;
     return this.#sticky % this.#partitions;
+  }
+
+  /** Prefers the shortest queue, so that a stuck shard cannot fill the buffer before the server reports it. */
+  #nextPartition(): number {
+    let [best, shortest] = [this.#sticky + 1, Infinity];
+    if (!this.#shards.isSharded()) return best;
+    for (let step = 1; step <= this.#partitions; step++) {
+      const partition = (this.#sticky + step) % this.#partitions;
+      if (!this.#shards.isAvailable(partition)) continue;
+      const queue = this.#queues.get(partition);
+      if (!queue) return partition;
+      if (queue.length < shortest) [best, shortest] = [partition, queue.length];
+    }
+    return best;
   }
 
   async #sendAll(partition: number): Promise<void> {

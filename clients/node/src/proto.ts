@@ -19,6 +19,7 @@ export type { CreateTopicRequest } from '../target/mq/CreateTopicRequest';
 export type { Message__Output as Message } from '../target/mq/Message';
 export type { PreviousStream } from '../target/mq/PreviousStream';
 export type { PublishRequest } from '../target/mq/PublishRequest';
+export type { PublishStreamReady__Output as PublishStreamReady } from '../target/mq/PublishStreamReady';
 export type { ReceiveResponse__Output as Leased } from '../target/mq/ReceiveResponse';
 export type { RecordBatch } from '../target/mq/RecordBatch';
 export type { SettleResult__Output as SettleResult } from '../target/mq/SettleResult';

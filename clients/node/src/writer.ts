@@ -5,6 +5,7 @@ import type { Published } from './messages';
 import type { Batch } from './outgoing';
 import * as pb from './proto';
 import { retry } from './retry';
+import { SHARD_WAIT_MILLIS, type ShardStatus } from './shards';
 
 /**
  * The server keeps a deduplication id for minutes, and a producer id for days. Only a client that has sent this many
@@ -14,6 +15,9 @@ export const BATCHES_BEFORE_PRODUCER_ID = 100;
 
 const NO_DEDUPLICATION = ['LIMIT_REACHED', 'UPGRADE_UNFINISHED'];
 const PRODUCER_UNUSABLE = ['PRODUCER_NOT_FOUND', 'PRODUCER_FENCED', 'SEQUENCE_GAP', 'SEQUENCE_FORGOTTEN'];
+
+/** The prefix promises that a repeat goes to the same partition, so the server need not ask the other shards. */
+const retryId = () => `mq-retry:${randomUUID()}`;
 
 interface Producer {
   producerId: string;
@@ -33,13 +37,14 @@ export class IdempotentWriter {
   constructor(
     private readonly connection: Connection,
     private readonly topic: string,
+    private readonly shards: ShardStatus,
   ) {}
 
   async writeSingle(request: pb.PublishRequest, deadline: number): Promise<Published> {
     const safeUntil = performance.now() + this.#safeMillis();
     if (request.deduplicationId) return this.#publish(request, deadline, safeUntil);
     try {
-      const published = await this.#publish({ ...request, deduplicationId: randomUUID() }, deadline, safeUntil);
+      const published = await this.#publish({ ...request, deduplicationId: retryId() }, deadline, safeUntil);
       return { ...published, duplicate: false };
     } catch (error) {
       if (!(error instanceof MqError) || error.outcomeUnknown || !NO_DEDUPLICATION.includes(error.reason)) throw error;
@@ -51,8 +56,7 @@ export class IdempotentWriter {
   async writeBatch(partition: number, batch: Batch, deadline: number): Promise<number> {
     const write = (withId: boolean) =>
       withId ? this.#withDeduplicationId(partition, batch, deadline) : this.#withSequence(partition, batch, deadline);
-    const isNew = !this.#producer && ++this.#batches <= BATCHES_BEFORE_PRODUCER_ID;
-    const withId = isNew && this.#safeMillis() >= this.connection.timeout;
+    const withId = this.#safeMillis() >= this.connection.timeout && !(await this.#prefersProducerId(deadline));
     try {
       return await write(withId);
     } catch (error) {
@@ -60,6 +64,22 @@ export class IdempotentWriter {
       if (PRODUCER_UNUSABLE.includes(error.reason)) return write(withId);
       if (!NO_DEDUPLICATION.includes(error.reason)) throw error;
       return write(!withId);
+    }
+  }
+
+  async #prefersProducerId(deadline: number): Promise<boolean> {
+    if (this.#producer) return true;
+    if (++this.#batches <= BATCHES_BEFORE_PRODUCER_ID || this.shards.isDegraded()) return false;
+    if (!this.shards.isSharded()) return true;
+    // A registration needs all shards. Other batches keep using deduplication ids meanwhile.
+    this.#batches = 0;
+    try {
+      const producer = await this.#register(Math.min(deadline, performance.now() + SHARD_WAIT_MILLIS));
+      this.#producer ??= Promise.resolve(producer);
+      return true;
+    } catch (error) {
+      if (!(error instanceof MqError)) throw error;
+      return false;
     }
   }
 
@@ -78,7 +98,7 @@ export class IdempotentWriter {
   }
 
   async #withDeduplicationId(partition: number, batch: Batch, deadline: number): Promise<number> {
-    const request = { topic: this.topic, partition, batch, deduplicationId: randomUUID() };
+    const request = { topic: this.topic, partition, batch, deduplicationId: retryId() };
     const safeUntil = performance.now() + this.#safeMillis();
     return (await this.connection.call(pb.service.PublishBatch, request, deadline, safeUntil)).baseOffset.toNumber();
   }

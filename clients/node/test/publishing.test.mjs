@@ -38,7 +38,7 @@ class FakeConnection {
   }
 
   async stream() {
-    return { send() {}, cancel() {}, read: async () => ({ ready: { producerEpoch: 1 } }) };
+    return { send() {}, cancel() {}, read: async () => ({ ready: { producerEpoch: 1, shards: [], unavailableShards: [] } }) };
   }
 }
 

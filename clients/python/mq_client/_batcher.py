@@ -1,6 +1,7 @@
 """Assigns a topic's messages to partitions, and batches those that arrive while a request is in flight."""
 
 import asyncio
+import math
 import random
 from collections import deque
 from collections.abc import Callable, Coroutine
@@ -8,10 +9,11 @@ from time import monotonic
 
 from . import _proto as pb
 from ._connection import Connection
-from ._errors import InvalidArgumentError, MqError, NotFoundError
+from ._errors import InvalidArgumentError, MqError, NotFoundError, UnavailableError
 from ._hashes import murmur2
 from ._messages import Published
 from ._outgoing import Outgoing, encode_batch
+from ._shards import SHARD_WAIT_SECONDS, ShardStatus
 from ._times import to_seconds
 from ._writer import IdempotentWriter
 
@@ -34,7 +36,8 @@ class TopicBatcher:
         self._connection = connection
         self._topic = topic
         self._finish = finish
-        self._writer = IdempotentWriter(connection, topic)
+        self._shards = ShardStatus(connection, topic)
+        self._writer = IdempotentWriter(connection, topic, self._shards)
         self._unassigned: deque[Outgoing] = deque()
         self._queues: dict[int, deque[Outgoing]] = {}  # Each has a task that sends it.
         self._tasks: set[asyncio.Task[None]] = set()
@@ -53,10 +56,11 @@ class TopicBatcher:
         task.add_done_callback(self._tasks.discard)
 
     async def _assign_all(self) -> None:
-        while self._unassigned and monotonic() >= self._refresh_at:
+        while self._unassigned:
             deadline = self._unassigned[0].deadline
             try:
-                await self._describe(deadline)
+                if await self._try_refresh(deadline):
+                    break
             except Exception as error:
                 if isinstance(error, MqError):
                     error.outcome_unknown = False  # No message was sent.
@@ -64,6 +68,23 @@ class TopicBatcher:
                     self._finish(self._unassigned.popleft(), error)
         while self._unassigned:
             self._assign(self._unassigned.popleft())
+
+    async def _try_refresh(self, deadline: float) -> bool:
+        await self._shards.check_if_due(deadline)
+        if self._shards.is_degraded():
+            # DescribeTopic needs all shards.
+            self._partitions = self._shards.latest.partitions
+            self._message_bytes_max = self._shards.latest.message_bytes_max
+            self._writer.deduplication_window = to_seconds(self._shards.latest.deduplication_window)
+        elif monotonic() >= self._refresh_at:
+            until = min(deadline, monotonic() + SHARD_WAIT_SECONDS) if self._shards.is_sharded() else deadline
+            try:
+                await self._describe(until)
+            except UnavailableError as error:
+                if until == deadline or not error.retryable:
+                    raise
+                return False
+        return True
 
     async def _describe(self, deadline: float) -> None:
         request = pb.DescribeTopicRequest(name=self._topic)
@@ -87,10 +108,27 @@ class TopicBatcher:
     def _partition_of(self, message: Outgoing) -> int:
         if message.key is not None:
             return (murmur2(message.key) & 0x7FFFFFFF) % self._partitions
-        if self._sticky_bytes >= _STICKY_BYTES or not self._queues.get(self._sticky % self._partitions):
-            self._sticky, self._sticky_bytes = self._sticky + 1, 0
+        current = self._sticky % self._partitions
+        is_over = self._sticky_bytes >= _STICKY_BYTES or not self._queues.get(current)
+        if is_over or current in self._shards.unavailable_partitions:
+            self._sticky, self._sticky_bytes = self._next_partition(), 0
         self._sticky_bytes += message.size
         return self._sticky % self._partitions
+
+    def _next_partition(self) -> int:
+        """Prefers the shortest queue, so that a stuck shard cannot fill the buffer before the server reports it."""
+        best, shortest = self._sticky + 1, math.inf
+        if not self._shards.is_sharded():
+            return best
+        for step in range(1, self._partitions + 1):
+            partition = (self._sticky + step) % self._partitions
+            if partition in self._shards.unavailable_partitions:
+                continue
+            if partition not in self._queues:
+                return partition
+            if len(self._queues[partition]) < shortest:
+                best, shortest = partition, len(self._queues[partition])
+        return best
 
     async def _send_all(self, partition: int) -> None:
         queue = self._queues[partition]

@@ -2,6 +2,7 @@
 
 import asyncio
 import secrets
+from contextlib import suppress
 from dataclasses import dataclass, field
 from time import monotonic
 
@@ -10,6 +11,7 @@ from ._connection import Connection
 from ._errors import ConflictError, MqError
 from ._messages import Published
 from ._retry import retry
+from ._shards import SHARD_WAIT_SECONDS, ShardStatus
 
 # The server keeps a deduplication id for minutes, and a producer id for days. Only a client that has sent this many
 # batches takes a producer id, so that short scripts cannot use them up.
@@ -17,6 +19,11 @@ BATCHES_BEFORE_PRODUCER_ID = 100
 
 _NO_DEDUPLICATION = ("LIMIT_REACHED", "UPGRADE_UNFINISHED")
 _PRODUCER_UNUSABLE = ("PRODUCER_NOT_FOUND", "PRODUCER_FENCED", "SEQUENCE_GAP", "SEQUENCE_FORGOTTEN")
+
+
+def _retry_id() -> str:
+    """The prefix promises that a repeat goes to the same partition, so the server need not ask the other shards."""
+    return "mq-retry:" + secrets.token_urlsafe(16)
 
 
 @dataclass
@@ -29,10 +36,11 @@ class _Producer:
 class IdempotentWriter:
     """The caller must send only one batch at a time to each partition."""
 
-    def __init__(self, connection: Connection, topic: str) -> None:
+    def __init__(self, connection: Connection, topic: str, shards: ShardStatus) -> None:
         self.deduplication_window = 0.0
         self._connection = connection
         self._topic = topic
+        self._shards = shards
         self._batches = 0
         self._producer: _Producer | None = None
         self._registration = asyncio.Lock()
@@ -42,7 +50,7 @@ class IdempotentWriter:
         if request.deduplication_id:
             return await self._publish(request, deadline, safe_until)
         try:
-            request.deduplication_id = secrets.token_urlsafe(16)
+            request.deduplication_id = _retry_id()
             return (await self._publish(request, deadline, safe_until))._replace(duplicate=False)
         except MqError as error:
             if error.outcome_unknown or error.reason not in _NO_DEDUPLICATION:
@@ -54,8 +62,7 @@ class IdempotentWriter:
         """Returns the offset of the first record."""
         self._batches += 1
         first, second = self._with_sequence, self._with_deduplication_id
-        is_new = self._producer is None and self._batches <= BATCHES_BEFORE_PRODUCER_ID
-        if is_new and self._safe_seconds() >= self._connection.timeout:
+        if self._safe_seconds() >= self._connection.timeout and not await self._prefers_producer_id(deadline):
             first, second = second, first
         try:
             return await first(partition, batch, deadline)
@@ -65,6 +72,20 @@ class IdempotentWriter:
             fallback = first if error.reason in _PRODUCER_UNUSABLE else second
         self._batches = 0
         return await fallback(partition, batch, deadline)
+
+    async def _prefers_producer_id(self, deadline: float) -> bool:
+        if self._producer is not None:
+            return True
+        if self._batches <= BATCHES_BEFORE_PRODUCER_ID or self._shards.is_degraded():
+            return False
+        if self._shards.is_sharded():
+            # A registration needs all shards. Other batches keep using deduplication ids meanwhile.
+            self._batches = 0
+            with suppress(MqError):
+                producer = await self._register(min(deadline, monotonic() + SHARD_WAIT_SECONDS))
+                self._producer = self._producer or producer
+            return self._producer is not None
+        return True
 
     async def _publish(self, request: pb.PublishRequest, deadline: float, idempotent_until: float) -> Published:
         if request.deduplication_id and not self.deduplication_window:
@@ -78,7 +99,7 @@ class IdempotentWriter:
 
     async def _with_deduplication_id(self, partition: int, batch: pb.RecordBatch, deadline: float) -> int:
         request = pb.PublishBatchRequest(
-            topic=self._topic, partition=partition, batch=batch, deduplication_id=secrets.token_urlsafe(16)
+            topic=self._topic, partition=partition, batch=batch, deduplication_id=_retry_id()
         )
         response = await self._connection.call(
             "PublishBatch", request, pb.PublishBatchResponse, deadline, monotonic() + self._safe_seconds()

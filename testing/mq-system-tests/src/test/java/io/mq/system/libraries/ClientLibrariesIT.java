@@ -14,6 +14,7 @@ import io.mq.proto.CreateTokenRequest;
 import io.mq.proto.CreateTokenResponse;
 import io.mq.proto.DeleteTokenRequest;
 import io.mq.system.ReleaseCompatibility;
+import io.mq.system.StallableNode;
 import io.mq.system.released.Promises;
 import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.LoopbackNetwork;
@@ -161,6 +162,32 @@ class ClientLibrariesIT {
                     traffic.get(trial).assertComplete();
                 });
             }
+        }
+    }
+
+    @Test
+    void messagesWithoutAKeyAvoidAStalledShardUntilItRecovers() throws IOException {
+        try (StallableNode sharded = new StallableNode(directory.resolve("sharded"));
+                Deployment deployment = Deployment.of(List.of(sharded.grpcAddress()), Login.NONE)) {
+            use(deployment, "stalled");
+            String inStalled = sharded.createTopic("spread", 0) + ":";
+            sharded.stall(0, false);
+            Map<Trial, Driver> clients = new ConcurrentHashMap<>();
+            eachLibrary(trial -> {
+                Driver client = trial.client(Map.of());
+                clients.put(trial, client);
+                // Enough batches that the client wants a producer id.
+                for (int i = 0; i < 105; i++) {
+                    client.begin("publish", "spread", "m");
+                }
+                client.awaitEvents("result", 105);
+                assertThat(client.events("result"))
+                        .noneMatch(result -> result.startsWith(inStalled) || result.contains("Error"));
+            });
+            sharded.resume();
+            eachLibrary(trial -> eventually()
+                    .until(() ->
+                            clients.get(trial).call("publish", "spread", "m").startsWith(inStalled)));
         }
     }
 
