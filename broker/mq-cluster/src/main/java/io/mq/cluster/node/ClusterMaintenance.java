@@ -271,8 +271,7 @@ final class ClusterMaintenance {
         Map<String, ShardStatus> known = new TreeMap<>(PeerStates.newestShards(others));
         known.putAll(open);
         // The first node in this list is the cluster coordinator. A removed node that is still in the JGroups view
-        // would
-        // do none of the coordinator's work.
+        // would do none of the coordinator's work.
         List<NodeInfo> replicaNodes = withReplicas(members, known);
         coordinator.setBalancing(!disk.wasRecentlySlow()
                 && others.stream().allMatch(other -> other.state().reachesAll()));

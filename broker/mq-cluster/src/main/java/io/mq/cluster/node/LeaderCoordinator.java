@@ -48,6 +48,15 @@ final class LeaderCoordinator {
      */
     private static final Duration ELECTION_REQUEST_INTERVAL = Duration.ofSeconds(10);
 
+    /**
+     * How long balancing pauses after a node has left the view. If only two nodes cannot reach each other, the views soon
+     * merge again, and a leader that was moved to one of them meanwhile would cut off the other.
+     */
+    private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
+
+    /** How long balancing pauses after such a node has returned. The others have then tried to poll it. */
+    private static final Duration POLLING_TIME = Duration.ofSeconds(2);
+
     private final Peers peers;
     private final Duration handoverInterval;
     private final Duration electionRequestInterval;
@@ -58,6 +67,8 @@ final class LeaderCoordinator {
     private final Map<String, RequestHistory> requestHistories = new HashMap<>();
 
     private boolean isBalancing = true;
+    private Set<String> previouslyReachable = Set.of();
+    private long balancingResumesNanos;
 
     /** Records when the coordinator last requested a leadership transfer or an election for a shard. */
     private final class RequestHistory {
@@ -81,6 +92,7 @@ final class LeaderCoordinator {
         this.electionRequestInterval = election.extend(ELECTION_REQUEST_INTERVAL);
         this.task = task;
         this.nanoClock = nanoClock;
+        this.balancingResumesNanos = nanoClock.getAsLong();
     }
 
     /**
@@ -98,10 +110,11 @@ final class LeaderCoordinator {
      * @param shards this node's view of each shard, by shard name
      */
     void step(String self, List<NodeInfo> present, Map<String, ShardStatus> shards) {
+        Set<String> reachable = present.stream().map(NodeInfo::peerId).collect(Collectors.toSet());
+        pauseBalancingIfChanged(reachable);
         if (!isCoordinator(self, present)) {
             return;
         }
-        Set<String> reachable = present.stream().map(NodeInfo::peerId).collect(Collectors.toSet());
         List<ShardReplicas> withMajority = shards.entrySet().stream()
                 .filter(shard -> shard.getValue().isMajority(reachable))
                 .map(shard -> new ShardReplicas(
@@ -116,6 +129,19 @@ final class LeaderCoordinator {
         for (Nomination nomination : LeaderPlacement.nominate(reachable, unfit, withMajority)) {
             nominate(nomination, present, shards.get(nomination.shard()));
         }
+    }
+
+    private void pauseBalancingIfChanged(Set<String> reachable) {
+        if (!reachable.containsAll(previouslyReachable)) {
+            balancingResumesNanos = nanoClock.getAsLong() + SETTLING_TIME.toNanos();
+        } else if (isBalancingPaused() && !reachable.equals(previouslyReachable)) {
+            balancingResumesNanos = nanoClock.getAsLong() + POLLING_TIME.toNanos();
+        }
+        previouslyReachable = reachable;
+    }
+
+    private boolean isBalancingPaused() {
+        return nanoClock.getAsLong() - balancingResumesNanos < 0;
     }
 
     static boolean isCoordinator(String self, List<NodeInfo> present) {
@@ -144,8 +170,9 @@ final class LeaderCoordinator {
         if (now - history.handoverNanos < handoverInterval.toNanos()) {
             return;
         }
+        boolean mayBalance = isBalancing && !isBalancingPaused();
         present.stream()
-                .filter(node -> node.peerId().equals(leader) && (isBalancing || !node.mayLead()))
+                .filter(node -> node.peerId().equals(leader) && (mayBalance || !node.mayLead()))
                 .findFirst()
                 .ifPresent(node -> {
                     history.handoverNanos = now;

@@ -189,4 +189,22 @@ class LeaderCoordinatorTest {
         coordinator.step("n1", present, led("n2.1", 1));
         assertThat(asked).isEmpty();
     }
+
+    @Test
+    void balancingWaitsUntilTheViewHasSettled() {
+        Map<String, ShardStatus> shards = Map.of("0", status("n2.1", 1), "1", status("n2.1", 1));
+        List<NodeInfo> all = List.of(NodeInfos.of("n1"), NodeInfos.of("n2"), NodeInfos.of("n3"));
+        coordinator.step("n1", all, led("n2.1", 1));
+
+        coordinator.step("n1", all.subList(0, 2), shards);
+        pass(9);
+        coordinator.step("n1", all, shards);
+        pass(1);
+        coordinator.step("n1", all, shards);
+        assertThat(asked).isEmpty();
+
+        pass(1);
+        coordinator.step("n1", all, shards);
+        assertThat(asked).hasSize(1);
+    }
 }
