@@ -10,8 +10,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,6 +45,9 @@ final class MarkExchange {
     /** At most one request per peer is outstanding, so that an older mark cannot replace a newer one. */
     private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
 
+    /** The peers asked in this interval. One that returns is asked at once, so usually before it has started Ratis. */
+    private final Set<String> asked = new HashSet<>();
+
     private CompletableFuture<Void> flushing = CompletableFuture.completedFuture(null);
     private long steppedNanos;
 
@@ -62,24 +67,33 @@ final class MarkExchange {
             detector.settle();
         }
         long now = nanoClock.getAsLong();
-        if (shards.isEmpty() || now - steppedNanos < INTERVAL.toNanos()) {
-            return;
+        if (now - steppedNanos >= INTERVAL.toNanos()) {
+            steppedNanos = now;
+            storeProgress(shards);
+            asked.clear();
         }
-        steppedNanos = now;
+        requests.values().removeIf(CompletableFuture::isDone);
+        asked.retainAll(members.stream().map(NodeInfo::peerId).toList());
+        for (NodeInfo node : members) {
+            if (!node.nodeId().equals(self.nodeId())
+                    && node.knownLevel() >= FeatureLevels.RELEASE_0_6
+                    && !requests.containsKey(node.peerId())
+                    && asked.add(node.peerId())) {
+                requests.put(node.peerId(), ask(self, node));
+            }
+        }
+    }
+
+    private void storeProgress(Map<String, ShardStatus> shards) {
         shards.forEach((shard, status) -> {
             Position position = new Position(status.term(), status.end());
             if (!position.equals(positions.put(shard, position))) {
                 detector.advance();
             }
         });
-        if (flushing.isDone()) {
+        if (!shards.isEmpty() && flushing.isDone()) {
             flushing = CompletableFuture.runAsync(this::flush, writer);
         }
-        requests.values().removeIf(CompletableFuture::isDone);
-        members.stream()
-                .filter(node -> !node.nodeId().equals(self.nodeId()) && !requests.containsKey(node.peerId()))
-                .filter(node -> node.knownLevel() >= FeatureLevels.RELEASE_0_6)
-                .forEach(node -> requests.put(node.peerId(), ask(self, node)));
     }
 
     private static boolean followsLeader(ShardStatus status) {

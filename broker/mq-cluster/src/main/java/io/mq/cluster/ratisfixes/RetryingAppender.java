@@ -56,6 +56,7 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private final long term;
     private final ChunkedEntrySender chunks;
     private final AwaitForSignal signal = new RetainedSignal(this);
 
@@ -79,6 +80,7 @@ final class RetryingAppender extends GrpcLogAppender {
 
     RetryingAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
+        this.term = server.getInfo().getCurrentTerm();
         this.chunks = new ChunkedEntrySender(follower);
     }
 
@@ -115,12 +117,12 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
-        InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstOffered(firstAvailable));
+        // Ratis fills in the current term, so a leader that has just stepped down would pass for its successor.
+        InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstOffered(firstAvailable)).toBuilder().setLeaderTerm(term).build();
         if (getServer().getStateMachine() instanceof HistoryGuard.Owner owner) {
             request = owner.historyGuard().stamp(request);
         }
         if (hasRequestedSnapshot) {
-            // Pause only after building the request, because this node may no longer lead the current term afterwards.
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(PAUSE_MILLIS, getHeartbeatWaitTimeMs())));
         }
         hasRequestedSnapshot = true;

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * @param start counts the starts of the node
  * @param nonce a random number for each start, because a restored copy reuses the numbers of the starts that it lacks
  * @param step counts the marks since that start
- * @param millis when the mark was set, by the node's own clock
+ * @param millis when the mark was set, by the node's own clock. A copy that resumes with its memory repeats a step, but at another time.
  */
 record ProgressMark(long start, long nonce, long step, long millis) {
 
@@ -21,7 +21,7 @@ record ProgressMark(long start, long nonce, long step, long millis) {
 
     /** Returns whether the other mark is this one, or an earlier one of the same start. */
     boolean covers(ProgressMark other) {
-        return start == other.start && nonce == other.nonce && step >= other.step;
+        return equals(other) || (start == other.start && nonce == other.nonce && step > other.step);
     }
 
     byte[] encoded() {

@@ -49,6 +49,10 @@ public final class RollbackDetector implements RollbackCheck {
     /** Marks up to this time no longer count; see {@link #settle}. */
     private long settledMillis;
 
+    /** Whether a peer has compared since the last mark. Without this condition, a copy could count past its lost marks. */
+    private boolean isCompared;
+
+    private boolean isMarkDue;
     private boolean hasVoted;
     private String ownPeerId;
     private boolean isStartCounted;
@@ -110,6 +114,7 @@ public final class RollbackDetector implements RollbackCheck {
     /** Like {@link #compare}, and returns the mark that the sender should {@link #remember} instead, if any. */
     public synchronized byte[] exchange(String peerId, byte[] mark, String sender) throws IOException {
         compare(peerId, mark, sender);
+        isCompared = true;
         if (!isStartCounted) {
             isStartCounted = true;
             own.addLast(new ProgressMark(own.isEmpty() ? 1 : own.getLast().start() + 1, nonce, 0, markMillis()));
@@ -136,9 +141,15 @@ public final class RollbackDetector implements RollbackCheck {
         }
     }
 
-    /** Sets a new mark, which makes all earlier copies of the data directory outdated. */
+    /** Requests a new mark, which makes all earlier copies of the data directory outdated. */
     public synchronized void advance() {
-        if (isStartCounted) {
+        isMarkDue = true;
+    }
+
+    private void setDueMark() {
+        if (isMarkDue && isCompared) {
+            isMarkDue = false;
+            isCompared = false;
             own.addLast(own.removeLast().next(markMillis()));
             changes++;
         }
@@ -184,6 +195,7 @@ public final class RollbackDetector implements RollbackCheck {
         long included;
         Optional<ProgressMark> newest;
         synchronized (this) {
+            setDueMark();
             if (changes == flushedChanges) {
                 return;
             }

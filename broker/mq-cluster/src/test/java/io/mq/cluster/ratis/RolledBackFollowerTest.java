@@ -2,14 +2,17 @@ package io.mq.cluster.ratis;
 
 import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import io.mq.core.command.LogPosition;
 import io.mq.core.journal.RaftLog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +61,35 @@ class RolledBackFollowerTest {
             fetched.complete(checkpoint);
             submit(group, "after");
             group.awaitAgreement("after");
+        }
+    }
+
+    @Test
+    void failedChangeOfThePeerIdCanBeRepeated() throws IOException {
+        try (ReplicaGroup group = ReplicaGroup.start(directory)) {
+            submit(group, "before");
+            group.awaitAgreement("before");
+            Replica follower = group.othersThan(group.leader()).get(0);
+            String newId = follower.id() + "-new";
+            follower.node().suspend();
+            Path terms = directory.resolve(follower.id()).resolve("terms-0.properties");
+            byte[] intact = Files.readAllBytes(terms);
+            Files.writeString(terms, "unreadable");
+            assertThatException().isThrownBy(() -> follower.node().resumeAs(newId));
+            Files.write(terms, intact);
+
+            follower.node().suspend();
+            follower.node().resumeAs(newId);
+
+            await().atMost(SOON)
+                    .ignoreExceptionsMatching(ReplicaGroup.REFUSED_CHANGE)
+                    .untilAsserted(() -> group.leader()
+                            .membership()
+                            .add(newId, group.address(follower.id()), Optional.of(follower.id()), 3)
+                            .join());
+            submit(group, "after");
+            group.awaitAgreement("after");
+            assertThat(follower.machine().applied()).containsExactly("before", "after");
         }
     }
 

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RollbackDetectorTest {
 
@@ -41,6 +43,41 @@ class RollbackDetectorTest {
 
         assertDetects(start(copy), lost);
         assertDetects(start(copy), lostAfterRestart);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 5})
+    void copyThatResumesWithItsMemoryCannotCatchUpOnItsOwn(int lostMarks) throws IOException {
+        RollbackDetector original = resumeFromMemory();
+        byte[] lost = NONE;
+        for (int i = 0; i < lostMarks; i++) {
+            lost = newMark(original);
+        }
+
+        RollbackDetector resumed = resumeFromMemory();
+        nowMillis += 60_000;
+        for (int i = 0; i < 10; i++) {
+            resumed.advance();
+            resumed.flush();
+        }
+
+        assertDetects(resumed, lost);
+    }
+
+    @Test
+    void progressWithoutAPeerIsMarkedAfterTheNextComparison() throws IOException {
+        RollbackDetector node = start(disk);
+        byte[] mark = newMark(node);
+        node.advance();
+        node.flush();
+        SimulatedDisk copy = copy();
+        node.advance();
+        node.flush();
+
+        node.exchange(SELF, mark, PEER);
+        node.flush();
+
+        assertDetects(start(copy), node.exchange(SELF, mark, PEER));
     }
 
     @Test
@@ -171,6 +208,15 @@ class RollbackDetectorTest {
     private RollbackDetector start(SimulatedDisk on) throws IOException {
         on.createDirectories(DIRECTORY);
         return RollbackDetector.open(on, DIRECTORY, SELF, random.nextLong(), () -> Instant.ofEpochMilli(nowMillis++));
+    }
+
+    /** Returns a running node, which has the same state each time. */
+    private RollbackDetector resumeFromMemory() throws IOException {
+        random.setSeed(1);
+        nowMillis = 1_000_000;
+        RollbackDetector node = start(new SimulatedDisk());
+        newMark(node);
+        return node;
     }
 
     private SimulatedDisk copy() {
