@@ -118,7 +118,10 @@ final class RetryingAppender extends GrpcLogAppender {
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
         // Ratis fills in the current term, so a leader that has just stepped down would pass for its successor.
-        InstallSnapshotRequestProto request = super.newInstallSnapshotNotificationRequest(firstOffered(firstAvailable)).toBuilder().setLeaderTerm(term).build();
+        InstallSnapshotRequestProto request =
+                super.newInstallSnapshotNotificationRequest(firstOffered(firstAvailable)).toBuilder()
+                        .setLeaderTerm(term)
+                        .build();
         if (getServer().getStateMachine() instanceof HistoryGuard.Owner owner) {
             request = owner.historyGuard().stamp(request);
         }
