@@ -150,8 +150,8 @@ public final class RuntimeDirectory implements Closeable {
         if (!isExplained && usableBytes() < RESERVE_BYTES) {
             throw new StartupFailedException(
                     StartupFailedException.DISK_FULL,
-                    "the disk of %s is too full to unpack the server (%s); free some space and start again"
-                            .formatted(root, failure.getMessage()));
+                    "the disk of %s is too full to unpack the server (%s); stop any program that fills it, free up to %d MiB and start again"
+                            .formatted(root, failure.getMessage(), BYTES >> 20));
         }
     }
 
