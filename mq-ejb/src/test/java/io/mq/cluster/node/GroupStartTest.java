@@ -59,6 +59,13 @@ class GroupStartTest {
                                 .filter(GroupStartTest::hasAllVotes)
                                 .count()
                         == shards);
+        // Balancing starts when the nodes are ready, and would end the test's subscriptions.
+        await().atMost(SOON)
+                .until(() -> IntStream.range(0, shards)
+                                .mapToObj(cluster::leaderId)
+                                .distinct()
+                                .count()
+                        == shards);
     }
 
     private static boolean hasAllVotes(Shard shard) {

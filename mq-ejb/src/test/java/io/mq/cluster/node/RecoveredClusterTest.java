@@ -3,6 +3,7 @@ package io.mq.cluster.node;
 import static io.mq.cluster.node.LocalCluster.SOON;
 import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static io.mq.core.error.ExpectedErrors.laggingRead;
+import static io.mq.core.error.ExpectedErrors.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,9 +23,11 @@ import io.mq.ejb.offline.RecoverTask;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +98,13 @@ class RecoveredClusterTest {
                                         .join()));
             }
             assertMessages(broker);
-            copy(old.resolve("n1"), old.resolve("survivor"));
+            // The running node renames files, for example when a leader moves.
+            await().atMost(SOON)
+                    .ignoreExceptionsMatching(type(NoSuchFileException.class, UncheckedIOException.class))
+                    .untilAsserted(() -> {
+                        new NioDisk().deleteTree(old.resolve("survivor"));
+                        copy(old.resolve("n1"), old.resolve("survivor"));
+                    });
         }
     }
 

@@ -159,6 +159,7 @@ class RolledBackNodeTest {
     private void awaitRejoined() {
         await().atMost(SOON).untilAsserted(() -> {
             assertThat(peerId("n3")).isNotEqualTo(copiedPeerId);
+            assertThat(node("n3").isReady()).isTrue();
             assertThat(node("n3").problems()).isEmpty();
             assertThat(node("n3").statistics().isRolledBack()).isFalse();
         });

@@ -296,8 +296,10 @@ class EncryptionIT {
             deleteTree(servers.options(VICTIM).dataDirectory());
             startWithKey(servers, VICTIM);
             try (TestClient client = new TestClient(servers.grpcAddress(VICTIM))) {
-                assertThat(read(client, published.size())).isEqualTo(published);
                 // Retry, because calls may fail while the node takes over the leadership of a shard.
+                assertThat(soon().ignoreExceptionsMatching(outage(Code.NOT_FOUND))
+                                .until(() -> read(client, published.size()), all -> true))
+                        .isEqualTo(published);
                 soon().ignoreExceptionsMatching(outage(Code.NOT_FOUND)).untilAsserted(() -> assertJobsAreKept(client));
             }
             // A graceful stop might remove plaintext that a kill would leave behind.
