@@ -36,7 +36,8 @@ final class ProducerConnection {
         }
 
         boolean precedes(Position other) {
-            return producerId == other.producerId && epoch == other.epoch && sequence < other.sequence;
+            // Sequence numbers wrap around at 2^31, so the sign of their difference is in bit 30.
+            return producerId == other.producerId && epoch == other.epoch && ((other.sequence - sequence) << 1) > 0;
         }
     }
 

@@ -15,6 +15,7 @@ import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
 import io.mq.kafka.produce.ProducerConnection.Position;
+import io.mq.kafka.produce.SequenceGaps.Outcome;
 import io.mq.kafka.record.InboundConverter;
 import io.mq.kafka.record.ProducedBatch;
 import io.mq.kafka.record.RecordSettings;
@@ -68,7 +69,8 @@ final class Production {
     private final ProduceResponseData response = new ProduceResponseData();
     private final Queue<Append> unsent = new ArrayDeque<>();
     private final CompletableFuture<Void> turnEnded = new CompletableFuture<>();
-    private final CompletableFuture<ProduceResponseData> answer = new CompletableFuture<>();
+    private final List<Outcome> idempotentOutcomes = new ArrayList<>();
+    private final CompletableFuture<List<Outcome>> settled = new CompletableFuture<>();
 
     private long sentBytes;
 
@@ -108,7 +110,7 @@ final class Production {
         } else {
             var unused = turn.thenRunAsync(this::proceed, call.worker());
         }
-        return answer;
+        return call.state(SequenceGaps.class, SequenceGaps::new).reviseInOrder(settled).thenApply(done -> response);
     }
 
     /** Submits batches until one has to wait. Whatever it waits for calls this method again. */
@@ -161,7 +163,7 @@ final class Production {
         if (unsent.isEmpty() && openFirst == 0) {
             turnEnded.complete(null);
             if (open == 0) {
-                answer.complete(response);
+                settled.complete(idempotentOutcomes);
             }
         }
     }
@@ -183,7 +185,8 @@ final class Production {
         /** The batch's position, if its producer is idempotent and the partition may not know it. Otherwise null. */
         private Position first;
 
-        private boolean isIdempotent;
+        /** The batch's position, or null if its producer is not idempotent. */
+        private Position position;
 
         Append(String topic, PartitionProduceData sent) {
             this.name = new TopicPartition(topic, sent.index());
@@ -209,8 +212,13 @@ final class Production {
         private Optional<RecordBatch> convert(int bytesMax) {
             requireAcceptable();
             ProducedBatch produced = ProducedBatch.of(sent.records(), call.version());
-            isIdempotent = produced.producerId() != 0;
-            first = isIdempotent ? Position.of(produced) : null;
+            boolean isIdempotent = produced.producerId() != 0;
+            // A large batch is converted twice.
+            if (isIdempotent && position == null) {
+                position = Position.of(produced);
+                idempotentOutcomes.add(new Outcome(name, position, result));
+            }
+            first = position;
             partition = session.requireWritable(name.topic(), name.partition());
             if (isIdempotent && partition.knowsProducer(produced.producerId())) {
                 first = null;
@@ -319,7 +327,7 @@ final class Production {
                     && name.topic().length() <= Names.CHARS_MAX
                     && !connection.tryAddFailure(name, first)) {
                 close("the first batches for too many partitions were refused");
-            } else if (!isIdempotent
+            } else if (position == null
                     && (Failures.hasReason(cause, Reason.BROKER_BUSY) || Failures.hasReason(cause, Reason.DISK_FULL))) {
                 // Without sequence numbers, a pipelined batch cannot be told from the retry of this one.
                 close("a batch without sequence numbers was refused: " + cause.getMessage());

@@ -275,10 +275,27 @@ class ProduceTest {
             isLeading = true;
         }
 
+        assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(error(idempotent(8, 0, 0, "0"))).isEqualTo(Errors.NONE);
         assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.NONE);
         assertThat(values(kafka, topic)).containsExactly("0", "1");
+    }
+
+    @Test
+    void gapBehindARetriableFailureIsRetriableUntilTheClientSkipsTheFailedBatch() {
+        produce(client, topic, idempotent(43, 0, 0, "0"));
+        isLeading = false;
+        try {
+            assertThat(error(idempotent(43, 0, 1, "1"))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        } finally {
+            isLeading = true;
+        }
+
+        assertThat(error(idempotent(43, 0, 2, "2"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(error(idempotent(43, 0, 3, "3"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(error(idempotent(43, 0, 2, "2"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(values(kafka, topic)).containsExactly("0");
     }
 
     @Test
