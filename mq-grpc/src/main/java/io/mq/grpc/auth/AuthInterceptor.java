@@ -16,7 +16,9 @@ import io.mq.core.session.auth.Credentials;
 import io.mq.core.session.auth.ForwardedCaller;
 import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.wire.CallOrigin;
+import io.mq.grpc.wire.RawBytes;
 import io.mq.grpc.wire.StatusMapping;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.Certificate;
@@ -132,7 +134,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     private static <Q> void beginLate(ServerCall<Q, ?> call, PendingCall<Q> pending, Supplier<Listener<Q>> begin) {
         try {
             pending.begin(() -> beginOrRefuse(call, begin));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             StatusMapping.close(call, e);
         }
     }
@@ -216,8 +218,11 @@ public final class AuthInterceptor implements ServerInterceptor {
         }
 
         @Override
+        @SuppressWarnings("unchecked") // One stream replaces another.
         public void onMessage(Q message) {
-            dispatch(listener -> listener.onMessage(message));
+            // gRPC releases an unparsed message as soon as this method returns.
+            Q kept = handler == null && message instanceof InputStream raw ? (Q) RawBytes.buffered(raw) : message;
+            dispatch(listener -> listener.onMessage(kept));
         }
 
         @Override

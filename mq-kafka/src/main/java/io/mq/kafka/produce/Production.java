@@ -110,7 +110,9 @@ final class Production {
         } else {
             var unused = turn.thenRunAsync(this::proceed, call.worker());
         }
-        return call.state(SequenceGaps.class, SequenceGaps::new).reviseInOrder(settled).thenApply(done -> response);
+        return call.state(SequenceGaps.class, SequenceGaps::new)
+                .reviseInOrder(settled)
+                .thenApply(done -> response);
     }
 
     /** Submits batches until one has to wait. Whatever it waits for calls this method again. */
