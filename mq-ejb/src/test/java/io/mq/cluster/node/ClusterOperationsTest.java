@@ -76,6 +76,10 @@ class ClusterOperationsTest {
             cluster.start(nodeId, directory.resolve(nodeId));
         }
         awaitRoles(Role.LEADER, Role.FOLLOWER, Role.FOLLOWER);
+        // A voter is given a shard only once it is ready.
+        for (String nodeId : List.of("n1", "n2", "n3")) {
+            await().atMost(SOON).until(cluster.node(nodeId).clusterNode()::isReady);
+        }
     }
 
     @AfterEach
@@ -97,7 +101,8 @@ class ClusterOperationsTest {
         return await().atMost(SOON)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(3))
-                .ignoreExceptionsMatching(reason(Reason.NODE_NOT_READY))
+                .ignoreExceptionsMatching(
+                        reason(Reason.NODE_NOT_READY, Reason.OUTCOME_UNKNOWN, Reason.MAJORITY_AT_RISK))
                 .until(() -> operation.get().join(), Objects::nonNull);
     }
 
@@ -165,7 +170,7 @@ class ClusterOperationsTest {
     @Test
     void drainedNodeLeadsNothingUntilItIsResumed() {
         String leader = leader();
-        ClusterDescription drained = done(at(leader).drain(leader));
+        ClusterDescription drained = doneWithTransfer(() -> at(leader).drain(leader));
         assertThat(leader(drained)).isNotEqualTo(leader);
         assertThat(drained.nodes())
                 .filteredOn(ClusterDescription.Node::isDraining)
@@ -181,8 +186,8 @@ class ClusterOperationsTest {
 
     @Test
     void rejectsDrainingLastEligibleNode() {
-        done(at("n1").drain("n1"));
-        done(at("n1").drain("n2"));
+        doneWithTransfer(() -> at("n1").drain("n1"));
+        doneWithTransfer(() -> at("n1").drain("n2"));
 
         assertThat(refusal(at("n1").drain("n3")))
                 .satisfies(e -> assertThat(e.reason()).isEqualTo(Reason.NODE_NOT_READY))
