@@ -367,6 +367,7 @@ final class ReplicaStateMachine extends BaseStateMachine
         super.notifyTermIndexUpdated(term, index);
         context.stamps.history().applied(term, index);
         metadata.recordTerm(term, index);
+        Optional.ofNullable(division()).ifPresent(open -> context.sent.onTermApplied(term, open.getInfo()));
     }
 
     /**

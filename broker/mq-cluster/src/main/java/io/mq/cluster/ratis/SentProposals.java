@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 
 /**
  * Tracks the pending proposals that this node has forwarded to leaders on other nodes. A proposal succeeds when its
@@ -100,12 +102,28 @@ final class SentProposals {
 
     /**
      * Handles a leader change. Proposals sent to an earlier leader fail with an unknown outcome, because the new leader
-     * may or may not commit them. Those that the earlier leader has reported as committed keep waiting.
+     * may or may not commit them. Those that the earlier leader has reported as committed wait until {@link #onTermApplied}.
      */
     void onLeaderChanged(String leader) {
         sent.forEach((call, each) -> {
             if (!each.isCommitted() && !each.leader().equals(leader)) {
                 end(call, ProposalOutcome.UNKNOWN, new IOException("the leader has changed"));
+            }
+        });
+    }
+
+    /**
+     * Handles an applied entry of the given term. If that is the current term, all entries of earlier leaders have been
+     * applied, so their pending proposals were lost in a rollback and would block checkpoints forever.
+     */
+    void onTermApplied(long term, DivisionInfo replica) {
+        RaftPeerId leader = replica.getLeaderId();
+        if (leader == null || term != replica.getCurrentTerm()) {
+            return;
+        }
+        sent.forEach((call, each) -> {
+            if (each.isCommitted() && !each.leader().equals(leader.toString())) {
+                end(call, ProposalOutcome.UNKNOWN, new IOException("the new leader lacks the entry"));
             }
         });
     }

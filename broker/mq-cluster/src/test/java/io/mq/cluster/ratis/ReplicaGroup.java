@@ -40,7 +40,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /** Runs three replicas of a shard in one process, each with its own files, connected over the loopback interface. */
 final class ReplicaGroup implements Closeable {
 
-    private static final RaftJournalConfig CONFIG = new RaftJournalConfig(256 << 10, 64 << 10, 4 << 20, 4);
+    static final RaftJournalConfig CONFIG = new RaftJournalConfig(256 << 10, 64 << 10, 4 << 20, 4);
 
     /**
      * The size of an entry that is sent to followers in chunks. With the limits in {@link #CONFIG}, such an entry is
@@ -81,6 +81,9 @@ final class ReplicaGroup implements Closeable {
     private final RaftJournalConfig config;
     private final boolean isForwarding;
     private final Map<String, Replica> running = new ConcurrentSkipListMap<>();
+
+    /** Null unless forwarded proposals are being lost. */
+    private volatile CompletableFuture<Void> firstLoss;
 
     /** A running member. Its state machine has applied the log entries after its checkpoint. */
     record Replica(
@@ -342,6 +345,15 @@ final class ReplicaGroup implements Closeable {
         return replica;
     }
 
+    /**
+     * Reports forwarded proposals as committed without storing them, as if the voters were rolled back after the commit.
+     * The future completes at the first such proposal.
+     */
+    CompletableFuture<Void> loseForwardedProposals() {
+        firstLoss = new CompletableFuture<>();
+        return firstLoss;
+    }
+
     private final class Route implements ProposalRoute {
 
         private final ShardReplica self;
@@ -357,6 +369,10 @@ final class ReplicaGroup implements Closeable {
 
         @Override
         public CompletableFuture<byte[]> propose(String leader, byte[] proposal) {
+            if (firstLoss != null) {
+                firstLoss.complete(null);
+                return CompletableFuture.completedFuture(ProposalOutcome.COMMITTED.encoded());
+            }
             try {
                 return running.get(leader)
                         .node()
