@@ -44,9 +44,9 @@ final class PipelinedProducer implements Client {
     public void use(Connection connection) {
         Flight flight = new Flight();
         try {
-            while (!flight.isBroken) {
+            while (!flight.isBroken && connection.isOpen()) {
                 pace.await(next);
-                if (flight.permits.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (flight.permits.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS) && connection.isOpen()) {
                     publish(connection, next++, flight);
                 }
             }

@@ -44,6 +44,10 @@ public final class Connection implements Closeable {
         return MessageQueueServiceGrpc.newStub(channel);
     }
 
+    public boolean isOpen() {
+        return !channel.isShutdown();
+    }
+
     @Override
     public void close() {
         channel.shutdownNow();
