@@ -178,8 +178,12 @@ final class ReplicaMaintenance {
         whyUnfit = whyStalled.or(components.checksums()::whyDiverged).or(lag::whyLagging);
         Optional<ShardStatus> atLeader = PeerStates.ofLeader(others, shard(), status.term())
                 .flatMap(leader -> leader.state().shard(shard()));
-        // A replica with a stalled disk cannot learn the new leader from Ratis, but must point its clients there.
-        ShardStatus known = isLagging() ? atLeader.map(status::withLeaderOf).orElse(status) : status;
+        // Ratis learns of no new leader while its disk is stalled, or before that leader has added this replica. The
+        // node
+        // must still point its clients there.
+        ShardStatus known = atLeader.filter(leader -> isLagging() || (mayJoin && leader.term() > status.term()))
+                .map(status::withLeaderOf)
+                .orElse(status);
         updateAvailability(self, members, known);
         leaders.update(self, members, known);
         long now = nanoClock.getAsLong();

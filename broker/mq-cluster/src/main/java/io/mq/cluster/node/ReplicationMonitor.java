@@ -43,7 +43,8 @@ final class ReplicationMonitor {
     private static final Logger LOG = System.getLogger(ReplicationMonitor.class.getName());
 
     private enum Fault {
-        SILENT("does not answer Raft requests (start it, or check its health and the network to its Raft port)"),
+        SILENT(
+                "does not answer Raft requests (start it if it is stopped, or check its health and the network to its Raft port)"),
         BEHIND("does not store new entries in time (check its disk and its health)"),
         DISK_FULL("has a full disk (free some space)"),
         UNHEALTHY("has a slow disk or a failed replica (check its health)");

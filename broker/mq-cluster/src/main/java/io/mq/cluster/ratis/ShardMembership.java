@@ -170,6 +170,11 @@ public final class ShardMembership {
             return CompletableFuture.failedFuture(new IOException(late.get()));
         }
         return requestTransfer(RaftPeerId.valueOf(peerId)).exceptionallyCompose(failure -> {
+            if (failure.toString().contains("reconfiguration in progress")) {
+                return CompletableFuture.failedFuture(new IOException(
+                        "shard %s is changing its replicas, as when a node joins; try again when that node is ready"
+                                .formatted(replica.shard())));
+            }
             if (FAILED_AT_ONCE.matcher(failure.toString()).find()) {
                 var unused = requestTransfer(null);
             }
