@@ -129,15 +129,18 @@ final class SimulatedShards implements AutoCloseable {
                     random);
         }
 
-        @SuppressWarnings("unchecked") // Transactions call only submit(Command) and view(Function).
+        @SuppressWarnings("unchecked") // Transactions call only getters, submit(Command) and view(Function).
         private Shard connect(int number) {
             ShardData data = shards.get(number).data();
             Journal remote = (Journal) Proxy.newProxyInstance(
-                    Journal.class.getClassLoader(),
-                    new Class<?>[] {Journal.class},
-                    (proxy, method, arguments) -> arguments[0] instanceof Command<?> command
-                            ? send(() -> data.journal().submit(command))
-                            : send(() -> data.journal().view((Function<LogPosition, Object>) arguments[0])));
+                    Journal.class.getClassLoader(), new Class<?>[] {Journal.class}, (proxy, method, arguments) -> {
+                        if (arguments == null) {
+                            return method.invoke(data.journal());
+                        }
+                        return arguments[0] instanceof Command<?> command
+                                ? send(() -> data.journal().submit(command))
+                                : send(() -> data.journal().view((Function<LogPosition, Object>) arguments[0]));
+                    });
             return new Shard(number, data, remote, Leadership.ALONE, new Barriers(remote));
         }
 
