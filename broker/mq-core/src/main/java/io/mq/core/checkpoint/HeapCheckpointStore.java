@@ -26,7 +26,9 @@ public final class HeapCheckpointStore implements CheckpointStore {
     @Override
     public synchronized StateImage load() {
         StateImage image = new StateImage(applied, nextTopicId);
-        for (StateTable<?, ?> table : tables.keySet()) {
+        // Not over the map itself: computeIfAbsent may resize it even for a present key, and an iterator then skips
+        // entries.
+        for (StateTable<?, ?> table : StateTables.ALL) {
             image = withRows(image, table);
         }
         return image;
