@@ -3,6 +3,7 @@ package io.mq.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeRequest;
@@ -11,6 +12,7 @@ import io.mq.proto.Heartbeat;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceImplBase;
 import java.time.Duration;
 import java.util.List;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +52,8 @@ class WorkerRouteTest {
     void workerStaysWithAServerThatRespondsAndLeavesASilentOne() {
         await().atMost(Duration.ofMinutes(2))
                 .pollInSameThread()
-                .ignoreExceptionsInstanceOf(RuntimeException.class)
+                .ignoreExceptionsMatching(failure -> failure instanceof ConditionTimeoutException
+                        || Status.fromThrowable(failure).getCode() == Status.Code.CANCELLED)
                 .untilAsserted(WorkerRouteTest::changeRouteTwice);
     }
 

@@ -128,7 +128,7 @@ public final class Errors {
 
     /** Returns whether a node has refused a request because another node serves it now, or soon will. */
     public static boolean isFailover(MqException why) {
-        return why.reason().equals("NOT_LEADER") || why.reason().equals("SHUTTING_DOWN");
+        return why.reason().equals(Reasons.NOT_LEADER) || why.reason().equals("SHUTTING_DOWN");
     }
 
     private static boolean isUnknown(Code code) {
