@@ -192,7 +192,7 @@ final class ReplicationMonitor {
         }
         int voters = status.voters().size();
         int working = voters - failing.size();
-        String redundancy = working - 1 > voters / 2 ? "has reduced redundancy" : "has lost its redundancy";
+
         String faults = failing.stream()
                 .map(peer -> "node '%s' %s"
                         .formatted(
@@ -200,8 +200,21 @@ final class ReplicationMonitor {
                                 replicas.get(peer).fault.orElseThrow().text))
                 .collect(Collectors.joining(", and "));
         String text = "shard %s %s, with %d of %d voters working: %s; stop no other voter meanwhile"
-                .formatted(shard, hasQuorum ? redundancy : ClusterDescription.QUORUM_LOST, working, voters, faults);
+                .formatted(
+                        shard,
+                        hasQuorum ? redundancy(working, voters) : ClusterDescription.QUORUM_LOST,
+                        working,
+                        voters,
+                        faults);
         return new Report(failing.size(), !hasQuorum, Optional.of(text));
+    }
+
+    private static String redundancy(int working, int voters) {
+        int spare = working - (voters / 2 + 1);
+        if (spare < 0) {
+            return "depends on a failing voter";
+        }
+        return spare == 0 ? "has lost its redundancy" : "has reduced redundancy";
     }
 
     private Set<String> votersFailingFor(Duration time, ShardStatus status) {
