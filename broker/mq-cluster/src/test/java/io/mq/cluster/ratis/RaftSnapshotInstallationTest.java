@@ -59,18 +59,7 @@ class RaftSnapshotInstallationTest {
             leader.journal().release(checkpoint);
             return leader.logBytes() < 2_000_000;
         });
-        behind = group.start(away.id(), LogPosition.START, new ShardEvents() {
-            @Override
-            public void changed() {
-                // The test ignores this event.
-            }
-
-            @Override
-            public CompletableFuture<LogPosition> fetchSnapshot(String from, RaftLog.Replica replica) {
-                asked.complete(replica);
-                return fetched;
-            }
-        });
+        behind = group.start(away.id(), LogPosition.START, new ManualFetch(asked, fetched));
         assertThat(asked).succeedsWithin(SOON);
         asked.join().install(checkpoint, () -> {});
     }

@@ -44,18 +44,7 @@ class RolledBackFollowerTest {
             });
             CompletableFuture<RaftLog.Replica> asked = new CompletableFuture<>();
             CompletableFuture<LogPosition> fetched = new CompletableFuture<>();
-            group.start(follower.id(), LogPosition.START, new ShardEvents() {
-                @Override
-                public void changed() {
-                    // The test ignores this event.
-                }
-
-                @Override
-                public CompletableFuture<LogPosition> fetchSnapshot(String from, RaftLog.Replica replica) {
-                    asked.complete(replica);
-                    return fetched;
-                }
-            });
+            group.start(follower.id(), LogPosition.START, new ManualFetch(asked, fetched));
             assertThat(asked).succeedsWithin(SOON);
             asked.join().install(checkpoint, () -> {});
             fetched.complete(checkpoint);
