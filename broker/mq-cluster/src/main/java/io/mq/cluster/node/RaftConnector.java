@@ -49,9 +49,9 @@ final class RaftConnector {
     void connect(NodeInfo self, List<NodeInfo> replicaNodes) throws IOException {
         Set<String> reachable = othersOf(self, replicaNodes);
         connected.retainAll(reachable);
-        for (String peer : reachable) {
-            if (connected.add(peer)) {
-                links.connect(peer);
+        for (NodeInfo node : replicaNodes) {
+            if (reachable.contains(node.peerId()) && connected.add(node.peerId())) {
+                links.connect(node.peerId(), node.raftAddress());
             }
         }
     }

@@ -3,6 +3,7 @@ package io.mq.cluster.ratis;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -44,8 +45,10 @@ public final class RatisConnections {
      * Sends a dummy request to another replica, so that Ratis is already connected when it needs that replica's vote.
      * Opening the first connection can take longer than an election.
      */
-    public void connect(String peerId) throws IOException {
+    public void connect(String peerId, String address) throws IOException {
         RaftServer server = node.server();
+        // Ratis publishes a new configuration just before it registers the peers.
+        server.getServerRpc().addRaftPeers(List.of(RatisNode.peer(peerId, address)));
         RaftPeerId other = RaftPeerId.valueOf(peerId);
         long call = node.nextCall();
         RaftClientRequest read = RaftClientRequest.newBuilder()
