@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 
@@ -47,6 +48,7 @@ public final class StallableNode implements AutoCloseable {
     private final Broker broker;
     private final GrpcServer grpc;
     private final KafkaServer kafka;
+    private final AtomicInteger refusingOnce = new AtomicInteger(NONE);
     private volatile int stalled = NONE;
     private volatile boolean isRefusing;
 
@@ -109,12 +111,14 @@ public final class StallableNode implements AutoCloseable {
 
     private RaftLog stallable(int shard, RaftLog log) {
         return proxy(RaftLog.class, (self, method, arguments) -> {
-            if (stalled == shard && arguments != null && arguments[0] instanceof Proposal proposal) {
-                if (isRefusing) {
+            if (arguments != null && arguments[0] instanceof Proposal proposal) {
+                if ((stalled == shard && isRefusing) || refusingOnce.compareAndSet(shard, NONE)) {
                     proposal.refuse(Router.noLeader());
                     return null;
                 }
-                eventually().forever().until(() -> stalled != shard);
+                if (stalled == shard) {
+                    eventually().forever().until(() -> stalled != shard);
+                }
             }
             return method.invoke(log, arguments);
         });
@@ -124,6 +128,11 @@ public final class StallableNode implements AutoCloseable {
     public void stall(int shard, boolean refuses) {
         isRefusing = refuses;
         stalled = shard;
+    }
+
+    /** Refuses the shard's next proposal, as a leadership transfer does. */
+    void refuseOnce(int shard) {
+        refusingOnce.set(shard);
     }
 
     public void awaitStallNoticed() {

@@ -141,6 +141,13 @@ class StalledShardIT {
     }
 
     @Test
+    void topicCreationOutlastsALeaderChangeInAnotherShard() {
+        node.refuseOnce(1);
+        int partition = node.createTopic(topic, 1);
+        assertThat(publish(OptionalInt.of(partition), "")).succeedsWithin(SOON);
+    }
+
+    @Test
     void transactionMovesToAnotherCoordinator() {
         node.createTopic(topic, 0);
         node.stall(node.broker().topics().find(topic).orElseThrow().shardOf(0), false);

@@ -6,6 +6,9 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.command.topic.PutTopicCommand;
+import io.mq.core.error.Attempts;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
 import io.mq.core.message.Topic;
 import io.mq.core.task.BackgroundTask;
 import java.time.Duration;
@@ -39,7 +42,24 @@ public final class TopicPropagator {
     CompletableFuture<Void> put(Topic topic) {
         return topic.shards() == 1
                 ? CompletableFuture.completedFuture(null)
-                : all(shards.others().stream().map(shard -> put(shard, topic)).toList());
+                : all(shards.others().stream()
+                        .map(shard -> putAcrossLeaderChange(shard, topic))
+                        .toList());
+    }
+
+    /** The catalog has the change already, so a Kafka client that retried a creation would be told that the topic exists. */
+    private CompletableFuture<Topic> putAcrossLeaderChange(Shard shard, Topic topic) {
+        return Attempts.of(
+                // A late attempt must not undo a later change.
+                () -> shards.catalog()
+                        .state()
+                        .catalog()
+                        .find(topic.id())
+                        .map(latest -> put(shard, latest))
+                        .orElseGet(() -> CompletableFuture.completedFuture(topic)),
+                failure -> Failures.hasReason(failure, Reason.NOT_LEADER)
+                        || Failures.hasReason(failure, Reason.OUTCOME_UNKNOWN),
+                last -> last);
     }
 
     private static CompletableFuture<Topic> put(Shard shard, Topic topic) {

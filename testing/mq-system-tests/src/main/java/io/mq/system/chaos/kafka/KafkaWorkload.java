@@ -1,6 +1,7 @@
 package io.mq.system.chaos.kafka;
 
 import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.UncheckedExecutionException;
 import io.mq.system.chaos.workload.Client;
 import io.mq.system.chaos.workload.Connection;
 import io.mq.system.chaos.workload.FailedCalls;
@@ -32,6 +33,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.GroupProtocol;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TopicExistsException;
 
 /**
  * Kafka's idempotent producers, and a group of each protocol, on an ordinary and a compacted topic. The clients find
@@ -132,9 +134,19 @@ public final class KafkaWorkload implements Workload {
                 "max.compaction.lag.ms", "2000",
                 "delete.retention.ms", Long.toString(TOMBSTONE_RETENTION.toMillis()));
         try (Admin admin = clients.admin()) {
-            Futures.getUnchecked(
-                    admin.createTopics(List.of(newTopic(log), newTopic(table).configs(compacted)))
-                            .all());
+            for (var created : admin.createTopics(
+                            List.of(newTopic(log), newTopic(table).configs(compacted)))
+                    .values()
+                    .values()) {
+                try {
+                    Futures.getUnchecked(created);
+                } catch (UncheckedExecutionException e) {
+                    // The client repeats a creation whose outcome a leader change has left unknown.
+                    if (!(e.getCause() instanceof TopicExistsException)) {
+                        throw e;
+                    }
+                }
+            }
         }
     }
 
