@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -207,6 +208,11 @@ final class LocalCluster implements Closeable {
     /** Makes all nodes answer some requests as a version that does not know them would. */
     void refuseRequests(Predicate<NodeRequest> isRefused) {
         network.refuse(isRefused);
+    }
+
+    /** Leaves all further forwarded proposals unanswered, and counts them. */
+    AtomicInteger dropProposals() {
+        return network.dropProposals();
     }
 
     /** Returns the node's Raft port, even if the node is not running. */

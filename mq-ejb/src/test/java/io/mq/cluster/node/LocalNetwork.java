@@ -12,12 +12,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** An in-process network in which nodes see each other immediately. The view lists the oldest member first. */
 final class LocalNetwork implements Peers.Connector, AutoCloseable {
 
     private final List<Connected> connected = new CopyOnWriteArrayList<>();
+
+    private final AtomicInteger droppedProposals = new AtomicInteger();
+    private volatile boolean dropsProposals;
 
     /** Pairs of node ids in which the first node cannot see the second. */
     private final Set<List<String>> hidden = ConcurrentHashMap.newKeySet();
@@ -66,6 +70,10 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         @Override
         public CompletableFuture<byte[]> propose(String nodeId, byte[] proposal) {
             CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            if (dropsProposals) {
+                droppedProposals.incrementAndGet();
+                return answer;
+            }
             connected.stream()
                     .filter(each -> each.self.nodeId().equals(nodeId))
                     .findFirst()
@@ -109,6 +117,11 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
 
     void refuse(Predicate<NodeRequest> requests) {
         isRefused = requests;
+    }
+
+    AtomicInteger dropProposals() {
+        dropsProposals = true;
+        return droppedProposals;
     }
 
     private static NodeInfo ofTheFirstLevel(NodeInfo node) {

@@ -6,13 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.core.broker.Broker;
+import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that no longer replicates a shard must keep doing what the cluster still needs from it. */
 @Tag("slow")
@@ -51,6 +57,33 @@ class PartialMemberTest {
 
             removeSecondNode(cluster, "1");
             await().atMost(SOON).until(() -> !leaving.isMember());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void forwardedWriteEndsWhenTheQuorumIsLostOrTheNodeStops(boolean stops) throws IOException {
+        try (LocalCluster cluster = LocalCluster.withShards(2, "n1", "n2")) {
+            start(cluster, List.of("n1", "n2"));
+            cluster.ask("n2", new NodeRequest.SetDraining(true));
+            await().atMost(SOON)
+                    .during(Duration.ofSeconds(1))
+                    .until(() -> cluster.leaderId(0).equals("n1"));
+            Broker follower = cluster.node("n2").broker();
+            AtomicInteger dropped = cluster.dropProposals();
+            CompletableFuture<?> write = follower.topics().create("t", 1, TopicConfig.DEFAULTS);
+            await().atMost(SOON).until(() -> dropped.get() > 0 || write.isDone());
+
+            if (stops) {
+                follower.drain();
+            } else {
+                for (int shard = 0; shard < 2; shard++) {
+                    cluster.node("n1").clusterNode().data(shard).freeze();
+                }
+                cluster.hide("n1", "n2");
+            }
+
+            await().atMost(SOON).until(write::isDone);
         }
     }
 

@@ -54,7 +54,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -77,6 +77,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
     static final long TICK_MILLIS = 250;
     private static final long STOP_SECONDS = 5;
 
+    /** How long a stopping node waits for forwarded proposals. Their leader may be stopping too. */
+    private static final long FORWARDING_GRACE_SECONDS = 3;
+
     /**
      * The timeout for leaving the cluster. The executors are stopped one after another, so this exceeds the sum of
      * their stop timeouts.
@@ -87,8 +90,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private final Peers.Connector connector;
     private final BooleanSupplier isApplicationStarted;
     private volatile List<KnownLeadership> leaderships = List.of();
-    private final ScheduledExecutorService ticks =
-            Executors.newSingleThreadScheduledExecutor(ClusterThreads.named("mq-cluster"));
+    private final ScheduledThreadPoolExecutor ticks =
+            new ScheduledThreadPoolExecutor(1, ClusterThreads.named("mq-cluster"));
     private final ExecutorService snapshots = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-snapshot"));
     private final BackgroundTasks tasks = new BackgroundTasks(System::nanoTime);
     private final BackgroundTask task = tasks.add("cluster maintenance makes no progress");
@@ -624,6 +627,11 @@ public final class ClusterNode implements NodeMembership, Closeable {
     public void drain() {
         handover.ifPresent(LeadershipHandover::run);
         isClosed = true;
+        runOnMaintenanceThread(() -> {
+            // Closing must not wait for the grace period.
+            ticks.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+            var unused = ticks.schedule(local::stopForwarding, FORWARDING_GRACE_SECONDS, TimeUnit.SECONDS);
+        });
     }
 
     /** Disconnects from the cluster. Call this after the broker is closed. */

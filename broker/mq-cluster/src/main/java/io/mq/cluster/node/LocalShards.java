@@ -71,6 +71,11 @@ record LocalShards(List<ShardComponents> all) {
         all.forEach(each -> each.fetcher().deleteLeftovers(each.replica()::isUpToDate, fetches));
     }
 
+    /** Fails the proposals that wait for other nodes, and refuses new ones. */
+    void stopForwarding() {
+        all.forEach(each -> each.replica().setLagging(true));
+    }
+
     void closeSnapshots() {
         all.forEach(each -> each.snapshotServer().close());
     }

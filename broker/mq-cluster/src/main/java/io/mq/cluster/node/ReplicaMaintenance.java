@@ -79,6 +79,9 @@ final class ReplicaMaintenance {
     private boolean isStalled;
     private boolean isLogClosed;
 
+    /** Whether the leader is gone and none can be elected, so that forwarded proposals would wait in vain. */
+    private boolean lacksQuorum;
+
     /** When this replica last had no need for a successor. */
     private long successorNanos;
 
@@ -186,6 +189,9 @@ final class ReplicaMaintenance {
                 .orElse(status);
         updateAvailability(self, members, known);
         leaders.update(self, members, known);
+        lacksQuorum = leaders.otherLeader().isEmpty()
+                && !known.voters().isEmpty()
+                && !known.isMajority(members.stream().map(NodeInfo::peerId).toList());
         long now = nanoClock.getAsLong();
         if (isFit() || known.roleOf(self.peerId()) != Role.LEADER) {
             successorNanos = now;
@@ -215,7 +221,7 @@ final class ReplicaMaintenance {
      */
     void setNodeLagging(boolean isLagging, boolean leadsAnyShard) {
         components.leadership().setLagging(isLagging);
-        components.replica().setLagging(leadsAnyShard ? isStalled || lag.isBehind() : isLagging);
+        components.replica().setLagging(lacksQuorum || (leadsAnyShard ? isStalled || lag.isBehind() : isLagging));
     }
 
     /** @param leader the node to which calls are forwarded meanwhile */

@@ -62,7 +62,7 @@ final class SentProposals {
     void setLagging(boolean lagging) {
         isLagging = lagging;
         if (lagging) {
-            failPending("this node lags behind the others");
+            failPending("this node lags, or cannot reach the leader");
         }
     }
 
