@@ -30,8 +30,7 @@ final class LeadershipHandover {
     private static final Duration REDIRECT_TIME = Duration.ofMillis(500);
 
     /** Ratis may block, which must not stop the timer thread that enforces the timeout. */
-    private static final Executor RETRIES =
-            task -> ClusterThreads.named("mq-handover").newThread(task).start();
+    private static final Executor RETRIES = ClusterThreads.threadPerTask("mq-handover");
 
     private final List<ShardComponents> shardComponents;
     private final Peers peers;

@@ -117,4 +117,9 @@ final class PeerStates {
                 .max(Comparator.comparingLong(
                         sample -> sample.state.shards().get(shard).term()));
     }
+
+    /** Like {@link #ofLeader}, and returns the shard as that leader sees it. */
+    static Optional<ShardStatus> statusAtLeader(List<Sample> samples, String shard, long termMin) {
+        return ofLeader(samples, shard, termMin).flatMap(leader -> leader.state.shard(shard));
+    }
 }

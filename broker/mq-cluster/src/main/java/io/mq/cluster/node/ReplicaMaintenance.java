@@ -179,8 +179,7 @@ final class ReplicaMaintenance {
         isStalled = whyStalled.isPresent();
         lag.step(self.peerId(), status, others);
         whyUnfit = whyStalled.or(components.checksums()::whyDiverged).or(lag::whyLagging);
-        Optional<ShardStatus> atLeader = PeerStates.ofLeader(others, shard(), status.term())
-                .flatMap(leader -> leader.state().shard(shard()));
+        Optional<ShardStatus> atLeader = PeerStates.statusAtLeader(others, shard(), status.term());
         // Ratis learns of no new leader while its disk is stalled, or before that leader has added this replica. The
         // node
         // must still point its clients there.

@@ -101,8 +101,7 @@ final class RollbackRecovery {
         if (!self.isRejoining()) {
             return self.standing() != Standing.MEMBER;
         }
-        return PeerStates.ofLeader(others, shard, 0)
-                .flatMap(leader -> leader.state().shard(shard))
+        return PeerStates.statusAtLeader(others, shard, 0)
                 .filter(status -> RemovalDetector.hasReplicaOn(self.nodeId(), status))
                 .isPresent();
     }

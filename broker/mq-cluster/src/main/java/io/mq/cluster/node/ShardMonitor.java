@@ -37,8 +37,8 @@ record ShardMonitor(
         if (own.isPresent()) {
             elections.step(own.get(), replica.sinceLeaderWasHeard(), wasPaused);
         }
-        PeerStates.ofLeader(others, replica.shard(), own.map(ShardStatus::term).orElse(0L))
-                .flatMap(leader -> leader.state().shard(replica.shard()))
+        PeerStates.statusAtLeader(
+                        others, replica.shard(), own.map(ShardStatus::term).orElse(0L))
                 .ifPresentOrElse(
                         atLeader -> replication.step(self, isHealthy, atLeader, Set.of(), others),
                         replication::suspend);

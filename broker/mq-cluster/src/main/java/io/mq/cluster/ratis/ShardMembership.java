@@ -45,8 +45,7 @@ public final class ShardMembership {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** Transfers rarely time out, so no thread is kept for them. */
-    private static final Executor NEW_THREAD =
-            task -> ClusterThreads.named("mq-transfer").newThread(task).start();
+    private static final Executor NEW_THREAD = ClusterThreads.threadPerTask("mq-transfer");
 
     /**
      * The results of a transfer that failed before Ratis set its timeout. Ratis leaves such a transfer pending, and

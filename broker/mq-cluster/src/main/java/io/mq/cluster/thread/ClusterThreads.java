@@ -28,6 +28,11 @@ public final class ClusterThreads {
         };
     }
 
+    /** Returns an executor for rare tasks, which keeps no thread and need not be stopped. */
+    public static Executor threadPerTask(String name) {
+        return task -> named(name).newThread(task).start();
+    }
+
     /**
      * Creates a bounded executor. Idle threads exit, and tasks are rejected while {@code waitingMax} tasks are queued.
      */
