@@ -75,6 +75,7 @@
     <ratis.version>3.2.2</ratis.version>
     <slf4j.version>2.0.17</slf4j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- The Kafka listener uses internal classes of this version, and the benchmarks compare mq with it. -->
@@ -352,6 +353,11 @@
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
         <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron-utils.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
