@@ -88,4 +88,8 @@ export interface GroupSettings {
   rateLimit?: number;
   /** Jobs that all workers together may hold, or 0 for no limit. */
   concurrencyLimit?: number;
+  /** What remains of a lease after its worker has closed the connection. Default: 2 s. */
+  disconnectGrace?: number;
+  /** How long an attempt may take despite renewals, or 0 for no limit. */
+  timeLimit?: number;
 }

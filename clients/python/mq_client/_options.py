@@ -88,3 +88,7 @@ class GroupSettings(TypedDict, total=False):
     """Deliveries per second over all workers, or 0 for no limit."""
     concurrency_limit: int
     """Jobs that all workers together may hold, or 0 for no limit."""
+    disconnect_grace: Seconds
+    """What remains of a lease after its worker has closed the connection. Default: 2."""
+    time_limit: Seconds
+    """How long an attempt may take despite renewals, or 0 for no limit."""

@@ -153,6 +153,24 @@ public final class GroupSettings {
         return proto.hasConcurrencyLimit() ? OptionalInt.of(proto.getConcurrencyLimit()) : OptionalInt.empty();
     }
 
+    /** Sets what remains of a lease after its worker has closed the connection, up to 12 hours. Default: 2 seconds. */
+    public GroupSettings withDisconnectGrace(Duration grace) {
+        return new GroupSettings(proto.toBuilder().setDisconnectGrace(Times.toProto(grace)));
+    }
+
+    public Optional<Duration> disconnectGrace() {
+        return Fields.optional(proto.hasDisconnectGrace(), Times.of(proto.getDisconnectGrace()));
+    }
+
+    /** Sets how long an attempt may take despite renewals, from 100 ms to 21 days. Default: zero, for no limit. */
+    public GroupSettings withTimeLimit(Duration limit) {
+        return new GroupSettings(proto.toBuilder().setTimeLimit(Times.toProto(limit)));
+    }
+
+    public Optional<Duration> timeLimit() {
+        return Fields.optional(proto.hasTimeLimit(), Times.of(proto.getTimeLimit()));
+    }
+
     io.mq.proto.GroupSettings toProto() {
         return proto;
     }

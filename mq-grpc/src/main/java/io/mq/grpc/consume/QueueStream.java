@@ -190,6 +190,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
                 ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), 0).toBuilder();
         ready.getReadyBuilder()
                 .setStreamId(member.streamId())
+                .setMaxAttempts(member.terms().maxAttempts())
                 .setAcceptsAckRanges(true)
                 .setAcceptsRevoke(true);
         sendResponse(ready);
@@ -249,7 +250,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         long bytes = messages.stream()
                 .mapToLong(leased -> leased.message().record().sizeInBytes())
                 .sum();
-        RawResponse response = WorkerResponses.leased(messages, leasedBatch.lease(), bytes, isCompact);
+        RawResponse response = WorkerResponses.leased(messages, leasedBatch.terms(), bytes, isCompact);
         return () -> {
             credit.take(count, bytes);
             call.onNext(response);

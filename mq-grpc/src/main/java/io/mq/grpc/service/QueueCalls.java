@@ -169,7 +169,7 @@ public final class QueueCalls {
                 }
             });
             return response.thenCombineAsync(
-                    leased, (messages, leasedBatch) -> QueueMessages.toProto(messages, leasedBatch.lease()), loop);
+                    leased, (messages, leasedBatch) -> QueueMessages.toProto(messages, leasedBatch.terms()), loop);
         });
     }
 

@@ -3,6 +3,7 @@ package io.mq.grpc.wire;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.queue.context.QueuedRecord;
+import io.mq.core.queue.lease.LeaseTerms;
 import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.queue.lease.Selection;
 import io.mq.core.queue.lease.WorkRequest;
@@ -15,7 +16,6 @@ import io.mq.proto.ReceiveRequest;
 import io.mq.proto.ReceiveResponse;
 import io.mq.proto.SettleResponse;
 import io.mq.proto.SettleResult;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -62,9 +62,11 @@ public final class QueueMessages {
                 .withSelection(Selection.parse(init.getSelector(), init.getPriorityOrder(), init.getKeyAffinity()));
     }
 
-    public static ReceiveResponse toProto(List<LeasedMessage> messages, Duration lease) {
-        return ReceiveResponse.newBuilder()
-                .setLease(Times.toProto(lease))
+    public static ReceiveResponse toProto(List<LeasedMessage> messages, LeaseTerms terms) {
+        ReceiveResponse.Builder response = ReceiveResponse.newBuilder();
+        terms.timeLimit().map(Times::toProto).ifPresent(response::setTimeLimit);
+        return response.setLease(Times.toProto(terms.duration()))
+                .setMaxAttempts(terms.maxAttempts())
                 .addAllMessages(messages.stream().map(QueueMessages::toProto).toList())
                 .build();
     }

@@ -8,6 +8,7 @@ import io.mq.core.message.MessageId;
 import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.context.QueuedRecord;
+import io.mq.core.queue.lease.LeaseTerms;
 import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.queue.settle.Settlement.Result;
 import io.mq.proto.ConsumeResponse;
@@ -18,7 +19,6 @@ import io.mq.proto.SettleResponse;
 import io.mq.proto.SettleResult;
 import io.mq.proto.Settlement;
 import io.mq.proto.SharedFields;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -48,7 +48,7 @@ public final class WorkerResponses {
      *     have the same partition and lease id.
      */
     public static RawResponse leased(
-            List<LeasedMessage> messages, Duration lease, long creditBytes, boolean isCompact) {
+            List<LeasedMessage> messages, LeaseTerms terms, long creditBytes, boolean isCompact) {
         long expectedBytes = creditBytes + (isCompact ? SHARED_FIELDS_BYTES : 0);
         for (LeasedMessage leased : messages) {
             expectedBytes += overheadOf(leased.message(), isCompact);
@@ -75,8 +75,11 @@ public final class WorkerResponses {
             out.end(start);
         }
         return () -> EncodedMessage.field(ConsumeResponse.LEASED_FIELD_NUMBER, out.written(), rest -> {
-            rest.message(ReceiveResponse.LEASE_FIELD_NUMBER, Times.toProto(lease));
+            rest.message(ReceiveResponse.LEASE_FIELD_NUMBER, Times.toProto(terms.duration()));
             rest.number(ReceiveResponse.CREDIT_BYTES_FIELD_NUMBER, creditBytes);
+            terms.timeLimit()
+                    .ifPresent(limit -> rest.message(ReceiveResponse.TIME_LIMIT_FIELD_NUMBER, Times.toProto(limit)));
+            rest.number(ReceiveResponse.MAX_ATTEMPTS_FIELD_NUMBER, terms.maxAttempts());
         });
     }
 

@@ -12,6 +12,7 @@ import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.context.QueuedRecord;
+import io.mq.core.queue.lease.LeaseTerms;
 import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.queue.settle.Settlement.Result;
 import io.mq.proto.ConsumeResponse;
@@ -65,7 +66,8 @@ class WorkerResponsesTest {
                 .toList();
 
         ReceiveResponse compact = ConsumeResponse.parseFrom(
-                        WorkerResponses.leased(messages, Duration.ZERO, 0, true).stream())
+                        WorkerResponses.leased(messages, new LeaseTerms(Duration.ZERO, Optional.empty(), 5), 0, true)
+                                .stream())
                 .getLeased();
 
         SharedFields shared = compact.getShared();
@@ -135,14 +137,18 @@ class WorkerResponsesTest {
                 .isTrue();
     }
 
-    private static void assertSameAsGenerated(List<LeasedMessage> messages) throws IOException {
+    private void assertSameAsGenerated(List<LeasedMessage> messages) throws IOException {
         Duration lease = Duration.ofMillis(1500);
+        LeaseTerms terms = new LeaseTerms(
+                lease,
+                Optional.of(Duration.ofDays(21).minusMillis(1)).filter(limit -> random.nextBoolean()),
+                random.nextBoolean() ? -1 : 5);
         // A size that is too small makes the buffer grow.
         long creditBytes = 7;
         ConsumeResponse expected = ConsumeResponse.newBuilder()
-                .setLeased(QueueMessages.toProto(messages, lease).toBuilder().setCreditBytes(creditBytes))
+                .setLeased(QueueMessages.toProto(messages, terms).toBuilder().setCreditBytes(creditBytes))
                 .build();
-        assertThat(ConsumeResponse.parseFrom(WorkerResponses.leased(messages, lease, creditBytes, false).stream()))
+        assertThat(ConsumeResponse.parseFrom(WorkerResponses.leased(messages, terms, creditBytes, false).stream()))
                 .isEqualTo(ConsumeResponse.parseFrom(expected.toByteString()));
     }
 

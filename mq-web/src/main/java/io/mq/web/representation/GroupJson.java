@@ -357,6 +357,16 @@ public final class GroupJson {
             Integer concurrencyLimit,
 
             @Schema(
+                    description =
+                            "What remains of a lease after its consumer has closed the connection, up to 12h; initially 2s")
+            String disconnectGrace,
+
+            @Schema(
+                    description =
+                            "How long an attempt may take despite renewals, 100ms to 21d; initially 0s, for no limit")
+            String timeLimit,
+
+            @Schema(
                     nullable = true,
                     description = "Only in a request: up to 1000 topics that the group reads from now on, beginning at"
                             + " their oldest messages")

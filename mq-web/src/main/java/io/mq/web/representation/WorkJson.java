@@ -2,6 +2,7 @@ package io.mq.web.representation;
 
 import io.mq.core.config.DurationText;
 import io.mq.core.queue.context.QueuedRecord;
+import io.mq.core.queue.lease.LeaseTerms;
 import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.queue.lease.Selection;
 import io.mq.core.queue.settle.Settlement;
@@ -57,19 +58,29 @@ public final class WorkJson {
         }
     }
 
-    @Schema(requiredProperties = {"messages", "lease"})
+    @Schema(requiredProperties = {"messages", "lease", "maxAttempts"})
     public record Received(
             List<ReceivedMessage> messages,
 
             @Schema(description = "The duration of the leases")
-            String lease) {
+            String lease,
 
-        public static Received of(List<LeasedMessage> messages, Duration lease, MessageBody body) {
+            @Schema(
+                    description =
+                            "Present if the group has a time limit: the leases end this long after their delivery, despite renewals")
+            String timeLimit,
+
+            @Schema(description = "The group's setting; -1 for no limit")
+            int maxAttempts) {
+
+        public static Received of(List<LeasedMessage> messages, LeaseTerms terms, MessageBody body) {
             return new Received(
                     messages.stream()
                             .map(leased -> ReceivedMessage.of(leased, body))
                             .toList(),
-                    DurationText.format(lease));
+                    DurationText.format(terms.duration()),
+                    terms.timeLimit().map(DurationText::format).orElse(null),
+                    terms.maxAttempts());
         }
     }
 

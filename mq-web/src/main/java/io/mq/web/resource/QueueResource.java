@@ -147,7 +147,7 @@ public class QueueResource {
                         leasedBatch.release();
                         return CompletableFuture.completedFuture(null);
                     }
-                    return responder.sendJson(encoding, body -> Received.of(messages, leasedBatch.lease(), body));
+                    return responder.sendJson(encoding, body -> Received.of(messages, leasedBatch.terms(), body));
                 }));
     }
 

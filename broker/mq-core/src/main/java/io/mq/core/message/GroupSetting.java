@@ -76,6 +76,31 @@ public final class GroupSetting<T> extends TaggedSetting<T> {
             null,
             UnaryOperator.identity());
 
+    /** What remains of a consumer's leases after it has cancelled its stream or closed its connection. */
+    public static final GroupSetting<Duration> DISCONNECT_GRACE = ofQueues(
+            13,
+            10,
+            "disconnectGrace",
+            DURATION,
+            Duration.ofSeconds(2),
+            span -> Bounds.require("disconnect_grace", span, Duration.ZERO, Duration.ofHours(12), "0s to 12h"));
+
+    /** How long after its delivery a lease ends despite renewals. Zero for no limit. */
+    public static final GroupSetting<Duration> TIME_LIMIT = ofQueues(
+            14,
+            10,
+            "timeLimit",
+            DURATION,
+            Duration.ZERO,
+            span -> span.isZero()
+                    ? span
+                    : Bounds.require(
+                            "time_limit",
+                            span,
+                            Duration.ofMillis(100),
+                            Duration.ofDays(21),
+                            "100ms to 21d, or 0s for no limit"));
+
     private final T defaultValue;
     private final boolean isForQueues;
 

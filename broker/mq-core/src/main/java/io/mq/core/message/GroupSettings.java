@@ -107,6 +107,10 @@ public final class GroupSettings {
         return get(GroupSetting.LEASE);
     }
 
+    public Optional<Duration> timeLimit() {
+        return Optional.of(get(GroupSetting.TIME_LIMIT)).filter(limit -> !limit.isZero());
+    }
+
     public int prefetch() {
         return get(GroupSetting.PREFETCH);
     }

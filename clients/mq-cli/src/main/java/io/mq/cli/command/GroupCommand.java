@@ -47,6 +47,18 @@ public record GroupCommand(CliInvocation call) {
         private String lease;
 
         @Option(
+                names = "--time-limit",
+                paramLabel = "DURATION",
+                description = "How long an attempt may take despite renewals, or none.")
+        private String timeLimit;
+
+        @Option(
+                names = "--disconnect-grace",
+                paramLabel = "DURATION",
+                description = "What remains of a lease after its worker has closed the connection.")
+        private String disconnectGrace;
+
+        @Option(
                 names = {"--max-attempts", "--max-deliver"},
                 converter = OptionValues.CountOrUnlimited.class,
                 paramLabel = "N",
@@ -108,6 +120,8 @@ public record GroupCommand(CliInvocation call) {
                     .with("topics", topics)
                     .with("filter", filter)
                     .with("lease", lease)
+                    .with("timeLimit", "none".equals(timeLimit) ? "0s" : timeLimit)
+                    .with("disconnectGrace", disconnectGrace)
                     .with("maxAttempts", attemptsMax)
                     .with("backoff", backoff)
                     .with("backoffMax", backoffMax)

@@ -31,6 +31,7 @@ final class GroupHealth {
         settings.find("rateLimit")
                 .map(Double::valueOf)
                 .ifPresent(rate -> shown.with("rateLimit", rate == 0 ? "none" : Units.rate(rate)));
+        settings.find("timeLimit").filter("0s"::equals).ifPresent(zero -> shown.with("timeLimit", "none"));
         return settings.text("concurrencyLimit").equals("0") ? shown.with("concurrencyLimit", "none") : shown;
     }
 

@@ -13,7 +13,6 @@ import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.QueuedRecord;
 import io.mq.core.queue.settle.Token;
 import io.mq.core.read.ReadResult;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +27,7 @@ import java.util.function.Function;
 public final class LeasedBatch {
     private final QueueContext context;
     private final Topic topic;
-    private final Duration lease;
+    private final LeaseTerms terms;
     private final List<Share> shares;
     private final int bytes;
     private final Runnable permissionCheck;
@@ -50,17 +49,17 @@ public final class LeasedBatch {
         }
     }
 
-    LeasedBatch(QueueContext context, Topic topic, Duration lease, List<Share> shares, Runnable permissionCheck) {
+    LeasedBatch(QueueContext context, Topic topic, LeaseTerms terms, List<Share> shares, Runnable permissionCheck) {
         this.context = context;
         this.topic = topic;
-        this.lease = lease;
+        this.terms = terms;
         this.shares = List.copyOf(shares);
         this.bytes = shares.stream().mapToInt(Share::bytes).sum();
         this.permissionCheck = permissionCheck;
     }
 
-    public Duration lease() {
-        return lease;
+    public LeaseTerms terms() {
+        return terms;
     }
 
     public int count() {

@@ -4,6 +4,7 @@ import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.storage.cache.SegmentNotCachedException;
@@ -119,7 +120,16 @@ public abstract class Member {
                 .orElseGet(() -> context.state().settings(request.group()).lease());
     }
 
+    /** Returns the terms that a lease would have now. Thread-safe. */
+    public final LeaseTerms terms() {
+        GroupSettings settings = context.state().settings(request.group());
+        return new LeaseTerms(
+                request.lease().orElseGet(settings::lease),
+                settings.timeLimit(),
+                settings.retries().shownMaxAttempts());
+    }
+
     final LeasedBatch leasedBatch(Topic topic, List<LeasedBatch.Share> shares) {
-        return new LeasedBatch(context, topic, lease(), shares, request.permissionCheck());
+        return new LeasedBatch(context, topic, terms(), shares, request.permissionCheck());
     }
 }

@@ -12,6 +12,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Kind;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.GroupSetting;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.lease.Member.MemberCredit;
@@ -39,12 +40,6 @@ public final class Membership extends Member {
      * is written to the socket, and many streams may have such a batch at once.
      */
     private static final int BYTES_MAX = 128 << 10;
-
-    /**
-     * After a disconnect, a worker's leases are shortened to this duration. It is long enough for the worker to
-     * reconnect and renew them.
-     */
-    private static final Duration GRACE = Duration.ofSeconds(2);
 
     /**
      * How long the isolation of poison messages may delay a member with key affinity. Such a member may be waiting for
@@ -199,14 +194,15 @@ public final class Membership extends Member {
 
     private void releaseOrShortenLeases(Topic topic, Backlog backlog, LeaveReason leaveReason) {
         boolean isGone = leaveReason == LeaveReason.GONE;
-        long graceEnd = context.now() + GRACE.toMillis();
+        Duration grace = context.state().settings(request.group()).get(GroupSetting.DISCONNECT_GRACE);
+        long graceEnd = context.now() + grace.toMillis();
         context.settleInBackground(
                 topic,
                 backlog.id(),
                 backlog.leasedUnder(lease -> lease.memberId() == id).stream()
                         .filter(item -> !isGone || item.time() > graceEnd)
                         .map(item ->
-                                settlement(item, isGone ? SettlementAction.RENEW : SettlementAction.RELEASE, GRACE))
+                                settlement(item, isGone ? SettlementAction.RENEW : SettlementAction.RELEASE, grace))
                         .toList());
     }
 
