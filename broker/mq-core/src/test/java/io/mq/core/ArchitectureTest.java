@@ -90,6 +90,18 @@ class ArchitectureTest {
                     "java..", pattern("access"), pattern("message"), pattern("error"), "at.favre.lib.crypto.bcrypt..");
 
     @ArchTest
+    static final ArchRule repeatingUsesOnlyAllowedPackages = classes()
+            .that(resideInAPackage(pattern("repeating")))
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "java..",
+                    pattern("repeating"),
+                    pattern("error"),
+                    "com.cronutils.parser",
+                    "com.cronutils.model.field..");
+
+    @ArchTest
     static final ArchRule commandUsesOnlyAllowedPackages = mayDependOn("command", "message", "access", "error");
 
     @ArchTest
