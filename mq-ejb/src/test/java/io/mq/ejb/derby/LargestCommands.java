@@ -432,6 +432,8 @@ final class LargestCommands {
                         List.of(new CopyMessagesCommand.Source(1, new Place(PARTITION, 1), MANY)),
                         PARTITION.side(SideLogKind.KEPT),
                         batch(1)),
+                new AdmitEarlyCommand(queue, MILLIS, 0, List.of(), List.of())
+                        .with(new AdmitEarlyCommand.Bypass(0, List.of((1L << 40) - 2))),
                 new AdmitEarlyCommand(
                         queue, MILLIS, 0, List.of(), List.of(new Arrival((1L << 40) - 1, 0, 1, MILLIS, 0))),
                 new RedriveCommand(

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /**
  * The delivery state of one queue group in one partition. The backlog covers the messages that the group has read from
- * the log, which are those below offset {@link #next}, and the urgent ones that it has admitted early. It keeps a {@link Slot} for each unsettled or dead message, and
+ * the log, which are those below offset {@link #next}, and those that it has admitted early. It keeps a {@link Slot} for each unsettled or dead message, and
  * nothing for a completed message.
  *
  * <p>Only the state machine's thread changes a backlog. Any thread may read it.
@@ -194,7 +194,9 @@ public final class Backlog {
     }
 
     public synchronized boolean admitEarly(AdmitEarlyCommand command) {
-        if (command.from() > next || !command.predecessors().stream().allMatch(this::hasRead)) {
+        if (command.from() > next
+                || !command.predecessors().stream().allMatch(this::hasRead)
+                || command.bypass().filter(bypass()::isOutdated).isPresent()) {
             return false;
         }
         for (Arrival arrival : command.arrivals()) {
@@ -203,6 +205,7 @@ public final class Backlog {
                 add(arrival, false);
             }
         }
+        command.bypass().ifPresent(part -> bypass().apply(part, command.arrivals()));
         moveTo(next);
         return true;
     }
@@ -330,6 +333,10 @@ public final class Backlog {
         circuitBreaker.reset();
         early.removeBelow(Long.MAX_VALUE);
         moveTo(offset);
+    }
+
+    public BacklogBypass bypass() {
+        return new BacklogBypass(this, order, early, history);
     }
 
     public BacklogPurge purge() {

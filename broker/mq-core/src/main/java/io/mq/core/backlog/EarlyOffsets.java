@@ -5,21 +5,23 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The offsets that a queue has admitted early, for their priority, and that it must skip when it reads up to them. A
- * bitmap in pages, of which only those with such offsets exist.
+ * The offsets that a queue has admitted early, for their priority or past a busy key, and that it must skip when it reads
+ * up to them. Only the {@link EarlyPage}s with such offsets exist.
  */
 final class EarlyOffsets {
-    private static final int PAGE_OFFSETS = 4096;
+    private static final int PAGE_OFFSETS = EarlyPage.OFFSETS;
 
-    static final int PAGE_HEAP_BYTES = 120 + PAGE_OFFSETS / Byte.SIZE;
+    static final int PAGE_HEAP_BYTES = 144 + PAGE_OFFSETS / Byte.SIZE;
 
-    private final NavigableMap<Long, BitSet> pages = new TreeMap<>();
+    private final NavigableMap<Long, EarlyPage> pages = new TreeMap<>();
     private final Set<Long> changed = new TreeSet<>();
     private long size;
 
@@ -33,36 +35,86 @@ final class EarlyOffsets {
     }
 
     boolean contains(long offset) {
-        BitSet page = size == 0 ? null : pages.get(offset / PAGE_OFFSETS);
-        return page != null && page.get(bitOf(offset));
+        Map.Entry<Long, EarlyPage> page = covering(offset);
+        return page != null && page.getValue().nextAbsent(offset) != offset;
     }
 
-    /** Adds an offset that the set does not contain. */
+    /** Returns null if no page covers the offset. */
+    private Map.Entry<Long, EarlyPage> covering(long offset) {
+        Map.Entry<Long, EarlyPage> page = pages.isEmpty() ? null : pages.floorEntry(offset / PAGE_OFFSETS);
+        return page != null && offset < page.getValue().end() ? page : null;
+    }
+
+    /** Adds an offset that the queue has not read. */
     void add(long offset) {
-        pages.computeIfAbsent(offset / PAGE_OFFSETS, number -> new BitSet(PAGE_OFFSETS))
-                .set(bitOf(offset));
-        changed.add(offset / PAGE_OFFSETS);
+        Map.Entry<Long, EarlyPage> page = covering(offset);
+        long number = page == null ? offset / PAGE_OFFSETS : page.getKey();
+        pages.computeIfAbsent(number, first -> new EarlyPage.Bitmap(first * PAGE_OFFSETS, new BitSet(PAGE_OFFSETS)))
+                .add(offset);
+        changed.add(number);
         size++;
+    }
+
+    /**
+     * Merges the nearly full pages around some offsets. The set then grows with the messages that stay in the log, and
+     * not with those that pass them. Releases before 0.6.0 cannot load the result.
+     */
+    void compact(LongStream offsets) {
+        offsets.map(offset -> offset / PAGE_OFFSETS).distinct().forEach(number -> {
+            merge(pages.floorEntry(number), pages.higherEntry(number));
+            Map.Entry<Long, EarlyPage> page = pages.floorEntry(number);
+            if (page != null) {
+                merge(pages.lowerEntry(page.getKey()), page);
+            }
+        });
+    }
+
+    private void merge(Map.Entry<Long, EarlyPage> first, Map.Entry<Long, EarlyPage> second) {
+        if (first == null || second == null) {
+            return;
+        }
+        first.getValue()
+                .asRun()
+                .flatMap(run -> second.getValue().asRun().flatMap(run::followedBy))
+                .ifPresent(both -> {
+                    pages.put(first.getKey(), both);
+                    pages.remove(second.getKey());
+                    changed.add(first.getKey());
+                    changed.add(second.getKey());
+                });
     }
 
     /** Returns the first offset from {@code from} on that the set does not contain. */
     long nextAbsent(long from) {
         long offset = from;
         while (contains(offset)) {
-            offset += pages.get(offset / PAGE_OFFSETS).nextClearBit(bitOf(offset)) - bitOf(offset);
+            offset = covering(offset).getValue().nextAbsent(offset);
         }
         return offset;
     }
 
     private long nextPresent(long from) {
-        for (Map.Entry<Long, BitSet> page : pages.tailMap(from / PAGE_OFFSETS).entrySet()) {
-            long first = page.getKey() * PAGE_OFFSETS;
-            int bit = page.getValue().nextSetBit((int) Math.max(0, from - first));
-            if (bit >= 0) {
-                return first + bit;
+        Map.Entry<Long, EarlyPage> first = covering(from);
+        for (EarlyPage page : pages.tailMap(first == null ? from / PAGE_OFFSETS : first.getKey())
+                .values()) {
+            long offset = page.nextPresent(from);
+            if (offset < page.end()) {
+                return offset;
             }
         }
         return Long.MAX_VALUE;
+    }
+
+    OptionalLong last() {
+        if (size == 0) {
+            return OptionalLong.empty();
+        }
+        EarlyPage page = pages.lastEntry().getValue();
+        long offset = page.end() - 1;
+        while (page.nextAbsent(offset) == offset) {
+            offset--;
+        }
+        return OptionalLong.of(offset);
     }
 
     /** Visits the parts of a range that the set does not contain. */
@@ -75,32 +127,22 @@ final class EarlyOffsets {
     }
 
     long countBelow(long offset) {
-        return pages.headMap(offset / PAGE_OFFSETS, true).entrySet().stream()
-                .mapToLong(page ->
-                        page.getValue().get(0, bitsBelow(offset, page.getKey())).cardinality())
+        return pages.headMap(offset / PAGE_OFFSETS, true).values().stream()
+                .mapToLong(page -> page.countBelow(offset))
                 .sum();
     }
 
     void removeBelow(long offset) {
         while (size > 0 && nextPresent(0) < offset) {
             long number = pages.firstKey();
-            BitSet page = pages.get(number);
-            size -= page.cardinality();
-            page.clear(0, bitsBelow(offset, number));
-            size += page.cardinality();
+            EarlyPage page = pages.get(number);
+            size -= page.countBelow(offset);
+            page.removeBelow(offset);
             changed.add(number);
-            if (page.isEmpty()) {
+            if (page.nextPresent(0) == page.end()) {
                 pages.remove(number);
             }
         }
-    }
-
-    private static int bitsBelow(long offset, long pageNumber) {
-        return (int) Math.min(PAGE_OFFSETS, offset - pageNumber * PAGE_OFFSETS);
-    }
-
-    private static int bitOf(long offset) {
-        return (int) (offset % PAGE_OFFSETS);
     }
 
     long heapBytes() {
@@ -114,8 +156,7 @@ final class EarlyOffsets {
 
     void takeChanges(Map<Long, Optional<ByteBuffer>> target) {
         changed.forEach(number -> target.put(
-                mirror(number),
-                Optional.ofNullable(pages.get(number)).map(page -> ByteBuffer.wrap(page.toByteArray()))));
+                mirror(number), Optional.ofNullable(pages.get(number)).map(EarlyPage::pack)));
         changed.clear();
     }
 
@@ -124,8 +165,8 @@ final class EarlyOffsets {
     }
 
     void load(long storedNumber, ByteBuffer content) {
-        BitSet page = BitSet.valueOf(content);
+        EarlyPage page = EarlyPage.unpack(mirror(storedNumber), content);
         pages.put(mirror(storedNumber), page);
-        size += page.cardinality();
+        size += page.countBelow(page.end());
     }
 }

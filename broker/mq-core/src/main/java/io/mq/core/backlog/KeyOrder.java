@@ -38,6 +38,7 @@ final class KeyOrder {
     private static final class KeyChain {
         Slot first;
         Slot last;
+        int size;
         int leased;
 
         /**
@@ -175,6 +176,7 @@ final class KeyOrder {
         Slot after = before == null ? chain.first : before.nextOfKey;
         connect(chain, before, slot);
         connect(chain, slot, after);
+        chain.size++;
         if (after != null && after.status == Status.READY) {
             slots.change(after, Status.BLOCKED, 0);
         }
@@ -187,6 +189,7 @@ final class KeyOrder {
         KeyChain chain = byKey.get(slot.key);
         connect(chain, before(chain, slot), slot.nextOfKey);
         slot.nextOfKey = null;
+        chain.size--;
         if (chain.first == null) {
             byKey.remove(slot.key);
         }
@@ -231,6 +234,11 @@ final class KeyOrder {
                         .filter(slot -> slot.status == Status.LEASED)
                         .findFirst()
                         .orElseThrow();
+    }
+
+    int countWaiting(long key) {
+        KeyChain chain = byKey.get(key);
+        return chain == null ? 0 : chain.size - chain.leased;
     }
 
     boolean hasKeys() {

@@ -109,6 +109,7 @@ public enum CommandType {
     CONFIGURE_TAGGED_GROUP(69, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     TRACK_IDLE_GROUPS(45, FeatureLevels.RELEASE_0_6, Proposer.ANY_NODE),
     ASSIGN_KAFKA_TOPICS(46, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
+    BYPASS_KEYS(103, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     ACCEPT_GAP(47, FeatureLevels.RELEASE_0_6, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */

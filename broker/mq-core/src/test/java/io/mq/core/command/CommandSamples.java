@@ -232,6 +232,9 @@ public final class CommandSamples {
                         BATCH);
             case REDRIVE -> new RedriveCommand(QUEUE, NOW, RedriveCommand.Step.STOP, Optional.of(List.of(3L)), 4, 5);
             case PURGE_QUEUE -> new PurgeQueueCommand(QUEUE, 3, NOW);
+            case BYPASS_KEYS ->
+                new AdmitEarlyCommand(QUEUE, NOW, 3, List.of(4L), List.of(new LeaseCommand.Arrival(5, 6, 7, 8, 9)))
+                        .with(new AdmitEarlyCommand.Bypass(10, List.of(11L)));
             case ADMIT_EARLY ->
                 new AdmitEarlyCommand(QUEUE, NOW, 3, List.of(4L), List.of(new LeaseCommand.Arrival(5, 6, 7, 8, 9)));
             case APPEND_ONCE -> new AppendOnceCommand(WITH_ID);

@@ -110,6 +110,8 @@ public final class QueueCommandMix {
                         1,
                         3),
                 new AdmitEarlyCommand(queue, now, 0, List.of(), List.of(new Arrival(8 + offset, 0, 9, now, 0))),
+                new AdmitEarlyCommand(queue, now, 0, List.of(), List.of(new Arrival(9 + offset, 0, 9, now, 0)))
+                        .with(new AdmitEarlyCommand.Bypass(0, List.of(10L + offset))),
                 new AppendOnceCommand(new BatchPart(
                         offset == 0 ? side : partition,
                         now,

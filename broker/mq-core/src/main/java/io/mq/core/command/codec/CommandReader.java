@@ -103,6 +103,7 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case LEASE -> packed(LeaseCommand.class, LeaseCommand::unpack);
             case LEASE_CHOSEN -> packed(LeaseCommand.class, LeaseCommand::unpackWithChoices);
             case ADMIT_EARLY -> packed(AdmitEarlyCommand.class, AdmitEarlyCommand::unpack);
+            case BYPASS_KEYS -> packed(AdmitEarlyCommand.class, AdmitEarlyCommand::unpackWithBypass);
             case APPEND_ONCE -> packed(AppendOnceCommand.class, AppendOnceCommand::unpack);
             case EXPIRE_DEDUPLICATION_IDS -> packed(ExpireIdsCommand.class, ExpireIdsCommand::unpack);
             case SETTLE -> packed(SettleCommand.class, SettleCommand::unpack);

@@ -8,20 +8,38 @@ import io.mq.core.message.Packer;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Unpacker;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Adds urgent messages to a queue before it has read up to them. Returns false and changes nothing if a seek may have
+ * Adds messages to a queue before it has read up to them. Returns false and changes nothing if a seek may have
  * put unread messages with the same keys before them.
  *
  * @param from the offset from which the proposer has looked for such messages
- * @param predecessors for each key, the last earlier message that had been admitted early, if any
+ * @param predecessors messages that had been admitted early, and that a seek would have made unread
  * @param arrivals in offset order. Those that the queue has already read are ignored.
+ * @param bypass present if the messages pass busy keys, and empty if they are urgent
  */
-public record AdmitEarlyCommand(QueueId queue, long now, long from, List<Long> predecessors, List<Arrival> arrivals)
+public record AdmitEarlyCommand(
+        QueueId queue, long now, long from, List<Long> predecessors, List<Arrival> arrivals, Optional<Bypass> bypass)
         implements Command<Boolean> {
+    /**
+     * @param skipped the queue's total of skipped messages. A seek raises it, and so shows even if another node has
+     *     admitted the predecessors again.
+     * @param filtered the offsets that the group's filter drops
+     */
+    public record Bypass(long skipped, List<Long> filtered) {}
+
+    public AdmitEarlyCommand(QueueId queue, long now, long from, List<Long> predecessors, List<Arrival> arrivals) {
+        this(queue, now, from, predecessors, arrivals, Optional.empty());
+    }
+
+    public AdmitEarlyCommand with(Bypass part) {
+        return new AdmitEarlyCommand(queue, now, from, predecessors, arrivals, Optional.of(part));
+    }
+
     @Override
     public CommandType type() {
-        return CommandType.ADMIT_EARLY;
+        return bypass.isPresent() ? CommandType.BYPASS_KEYS : CommandType.ADMIT_EARLY;
     }
 
     @Override
@@ -33,6 +51,11 @@ public record AdmitEarlyCommand(QueueId queue, long now, long from, List<Long> p
     public void pack(Packer out) {
         out.add(queue).add(now).add(from).addAll(predecessors, offset -> out.add(offset));
         out.addAll(arrivals, arrival -> arrival.pack(out));
+        bypass.ifPresent(part -> out.add(part.skipped).addAll(part.filtered, offset -> out.add(offset)));
+    }
+
+    public static AdmitEarlyCommand unpackWithBypass(Unpacker in) {
+        return unpack(in).with(new Bypass(in.nextLong(), in.nextList(in::nextLong)));
     }
 
     public static AdmitEarlyCommand unpack(Unpacker in) {
