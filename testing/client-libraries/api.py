@@ -57,6 +57,8 @@ def signature(function: ast.FunctionDef | ast.AsyncFunctionDef) -> Iterator[str]
 def members(definition: ast.ClassDef, is_input: bool) -> Iterator[tuple[str, str]]:
     for node in definition.body:
         match node:
+            case ast.FunctionDef(name=name, decorator_list=[ast.Attribute(attr="setter")]):
+                yield name, "is an attribute"
             case ast.FunctionDef() | ast.AsyncFunctionDef():
                 # Only the library can call a constructor that takes its internal types.
                 if node.name != "__init__" or definition.name.endswith(("Client", "Error", "Retry")):

@@ -5,13 +5,22 @@ import * as pb from './proto';
 
 /** The server keeps no more than this. */
 const REASON_CHARACTERS_MAX = 1000;
+const GENERATOR = 'the handler is a generator, so calling it does not run its code; remove its `*`';
+
+/** Refuses a handler that would return, and so ack its job, before it has done the work. */
+export function checkHandler(handler: Handler): Handler {
+  if (typeof handler !== 'function') throw new TypeError('the handler must be a function');
+  if (handler.length > 1) {
+    throw new TypeError('the handler must take the job as its only parameter; return a promise instead of calling `done`');
+  }
+  if (types.isGeneratorFunction(handler)) throw new TypeError(GENERATOR);
+  return handler;
+}
 
 /** Runs the application's handler, and turns its outcome into a settlement. */
 export async function runHandler(handler: Handler, job: Job, logger: Logger): Promise<pb.Settlement> {
   try {
-    if (types.isGeneratorObject(await handler(job))) {
-      throw new TypeError('the handler is a generator, so its code has not run; remove its `*`');
-    }
+    if (types.isGeneratorObject(await handler(job))) throw new TypeError(GENERATOR);
     return { action: 'ACK' };
   } catch (error) {
     if (error instanceof Reject) return { action: 'REJECT', reason: reason(error.message) };

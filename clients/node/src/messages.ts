@@ -56,19 +56,45 @@ export class Message<Data = unknown> {
 export class Job<Data = unknown> extends Message<Data> {
   /** Created on demand, because it costs more than the rest of a job. */
   #abort: AbortController | undefined;
+  #heldUntil = Infinity;
+  #deadline = Infinity;
 
-  /** Aborts when the worker learns that it no longer holds the job. A long handler should then stop. */
+  /**
+   * Aborts when the lease has run out, or with a `TimeoutError` at the group's time limit. Another worker may then have
+   * the job, so the handler should stop. After the abort, returning does not ack the job.
+   */
   get signal(): AbortSignal {
-    return (this.#abort ??= new AbortController()).signal;
+    this.#abort ??= new AbortController();
+    this.updateSignal(performance.now());
+    return this.#abort.signal;
   }
 
+  /** Like `signal.aborted`. It reads the clock, so it also works while the handler blocks the event loop. */
   get leaseLost(): boolean {
+    return performance.now() >= this.#heldUntil ? this.signal.aborted : this.hasNoticedLoss;
+  }
+
+  /** @internal */
+  get hasNoticedLoss(): boolean {
     return this.#abort?.signal.aborted ?? false;
   }
 
   /** @internal */
+  holdUntil(expiry: number, deadline: number): void {
+    this.#heldUntil = Math.min(expiry, deadline);
+    this.#deadline = deadline;
+  }
+
+  /** @internal Does nothing unless the handler has taken the signal, because the lease may still come back. */
+  updateSignal(now: number): void {
+    if (!this.#abort || now < this.#heldUntil || this.hasNoticedLoss) return;
+    if (now < this.#deadline) this.loseLease();
+    else this.#abort.abort(new DOMException('the job has reached its time limit', 'TimeoutError'));
+  }
+
+  /** @internal */
   loseLease(): void {
-    (this.#abort ??= new AbortController()).abort();
+    (this.#abort ??= new AbortController()).abort(new DOMException('the job has lost its lease', 'AbortError'));
   }
 }
 

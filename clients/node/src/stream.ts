@@ -3,10 +3,13 @@ import type { MqError } from './errors';
 import { ignore, TIMED_OUT, within } from './promises';
 import { fromStatus, unavailable } from './status';
 
+const SILENT = 'the node has stopped responding';
+
 /** An open call, which its owner must cancel. Sending never waits, so the owner must bound what it sends. */
 export class Stream<Request, Response> {
   readonly #responses: AsyncIterator<Response, unknown>;
   #cancelled = false;
+  #timedOut = false;
 
   constructor(
     private readonly call: ClientDuplexStream<Request, Response>,
@@ -16,8 +19,9 @@ export class Stream<Request, Response> {
     call.on('error', ignore);
   }
 
-  send(request: Request): void {
-    if (this.call.writable) this.call.write(request);
+  /** Calls `onWritten` when the request has left the process. If the call ends first, it may never do so. */
+  send(request: Request, onWritten?: () => void): void {
+    if (this.call.writable) this.call.write(request, onWritten);
   }
 
   halfClose(): void {
@@ -29,16 +33,23 @@ export class Stream<Request, Response> {
     this.call.cancel();
   }
 
+  /** Fails the pending `read` as if its timeout had passed. */
+  timeOut(): void {
+    this.#timedOut = true;
+    this.call.cancel();
+  }
+
   /** Returns the next response. Throws a retryable error at the end of the stream. */
   async read(timeout?: number): Promise<Response> {
     let error: MqError;
     try {
       const next = await (timeout === undefined ? this.#responses.next() : within(timeout, this.#responses.next()));
       if (next !== TIMED_OUT && !next.done) return next.value;
-      error = unavailable(next === TIMED_OUT ? 'the node has stopped responding' : 'the node has ended the stream');
+      error = unavailable(next === TIMED_OUT ? SILENT : 'the node has ended the stream');
     } catch (status) {
       error = isStatus(status) ? fromStatus(status) : unavailable(String(status));
     }
+    if (this.#timedOut) error = unavailable(SILENT);
     if (!this.#cancelled) this.onFailure(error);
     throw error;
   }

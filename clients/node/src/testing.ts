@@ -7,6 +7,8 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import * as timers from 'node:timers';
 
+export { createJob, type JobOptions, loseLease } from './test-jobs';
+
 // Tests that advance the broker's clock often fake Node's timers too. A fake timer would not keep Node running.
 const { setInterval, clearInterval } = timers;
 

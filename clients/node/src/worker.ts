@@ -1,13 +1,15 @@
 import { checkInteger, checkName, checkNoOthers, TIMER_MILLIS_MAX } from './checks';
 import type { Connection } from './connection';
-import { runHandler } from './handler';
+import { checkHandler, runHandler } from './handler';
 import { HeldLeases, type Lease } from './leases';
 import type { Handler } from './messages';
 import type { WorkerOptions } from './options';
+import { Pauses } from './pauses';
 import { Prefetch } from './prefetch';
 import { Deferred, TIMED_OUT, within } from './promises';
 import * as pb from './proto';
 import { Reconnects } from './retry';
+import { stopOnSignal } from './signals';
 import type { Stream } from './stream';
 
 /** A lease is due for renewal after a third of its duration, so these checks renew it before half has passed. */
@@ -17,6 +19,10 @@ const CHECK_MILLIS_MAX = 250;
 const CLOSE_MILLIS = 2000;
 /** Handlers that never wait for I/O follow each other for this long, and then acks and timers get a turn. */
 const TURN_MILLIS = 5;
+/** Until the worker has recently finished this many jobs, it can afford a turn and a request for each. */
+const SHARED_TURN_JOBS_MIN = 10;
+/** How long a handler may take to stop at the time limit before the worker warns. */
+const OVERRUN_MILLIS = 1000;
 
 /** Passes jobs to a handler until it is stopped. It reconnects for as long as no node is available. */
 export class Worker {
@@ -30,6 +36,7 @@ export class Worker {
   readonly #concurrency: number;
   readonly #leases: HeldLeases;
   readonly #prefetch: Prefetch;
+  readonly #pauses = new Pauses(performance.now());
   readonly #running = new Set<Lease>();
   readonly #stopRequested = new Deferred();
   readonly #drained = new Deferred();
@@ -39,15 +46,17 @@ export class Worker {
   #lastReady: pb.ConsumeReady | null | undefined;
   #isAdvanceScheduled = false;
   #turnEndsAt = 0;
+  /** The last settlements that were sent, until they have left the process. */
+  #unwritten: pb.Settlement[] | undefined;
+  #holdReason = '';
   #checkTimer: NodeJS.Timeout | undefined;
   #checkMillis = CHECK_MILLIS_MAX;
   #failure: { error: unknown } | undefined;
 
   /** @internal */
   constructor(connection: Connection, topic: string, group: string, handler: Handler, options: WorkerOptions) {
-    const { concurrency = 1, prefetchMax = 1000, lease, priorityOrder, drainTimeout = 30_000, ...others } = options;
+    const { concurrency = 1, prefetchMax, lease, priorityOrder, drainTimeout = 30_000, ...others } = options;
     checkNoOthers(others);
-    if (typeof handler !== 'function') throw new TypeError('the handler must be a function');
     this.#connection = connection;
     this.#name = `The worker of group '${group}'`;
     this.#init = {
@@ -57,10 +66,11 @@ export class Worker {
       lease: pb.fromMillis('lease', lease),
       priorityOrder,
     };
-    this.#handler = handler;
+    this.#handler = checkHandler(handler);
     this.#concurrency = checkInteger('concurrency', concurrency, 1);
     this.#leases = new HeldLeases(connection.logger);
-    this.#prefetch = new Prefetch(this.#leases, checkInteger('prefetchMax', prefetchMax, 0));
+    if (prefetchMax !== undefined) checkInteger('prefetchMax', prefetchMax, 0);
+    this.#prefetch = new Prefetch(this.#leases, prefetchMax);
     this.ended = this.#work(checkInteger('drainTimeout', drainTimeout, 0, TIMER_MILLIS_MAX));
   }
 
@@ -79,17 +89,13 @@ export class Worker {
     if (this.#failure) throw this.#failure.error;
   }
 
-  /** Like `wait`, but also stops the worker on SIGINT or SIGTERM. A second signal has its usual effect. */
+  /** Like `wait`, but also stops the worker on SIGINT or SIGTERM. After 1 s, another signal has its usual effect. */
   async run(): Promise<void> {
-    const stop = () => {
-      process.off('SIGINT', stop).off('SIGTERM', stop);
-      this.stop();
-    };
-    process.on('SIGINT', stop).on('SIGTERM', stop);
-    await this.wait().finally(stop);
+    await stopOnSignal(() => this.stop(), this.wait());
   }
 
   async #work(drainTimeout: number): Promise<void> {
+    this.#scheduleCheck();
     const reader = this.#readStreams().catch((error: unknown) => {
       this.#connection.logger.warn(`${this.#name} is stopping after ${String(error)}`);
       this.#failure = { error };
@@ -141,20 +147,31 @@ export class Worker {
       stream.send({ init: { ...this.#init, consumerId: this.#lastReady?.consumerId, previousStream } });
       this.#lastReady = (await stream.read(this.#connection.timeout)).ready;
       reconnects.accepted = this.#isStreamAccepted = true;
+      this.#pauses.silence = 0;
+      this.#prefetch.maxAttempts = this.#lastReady?.maxAttempts ?? 0;
       for (;;) {
         this.#advanceSoon();
-        const { leased, settled } = await stream.read(2 * pb.toMillis(this.#lastReady?.heartbeatInterval));
-        for (const result of settled?.results ?? []) this.#leases.onResult(result);
-        if (leased) {
-          this.#prefetch.receive(leased, performance.now());
-          this.#checkMillis = Math.min(CHECK_MILLIS_MAX, pb.toMillis(leased.lease) / CHECKS_PER_LEASE);
-        }
+        this.#onResponse(await stream.read());
       }
     } finally {
       stream.cancel();
       this.#isStreamAccepted = false;
+      this.#unwritten = undefined;
       this.#prefetch.reset();
       this.#leases.onDisconnect();
+    }
+  }
+
+  #onResponse({ leased, settled, heartbeat }: pb.ConsumeResponse): void {
+    const receivedAt = this.#pauses.onResponse(performance.now());
+    for (const result of settled?.results ?? []) this.#leases.onResult(result);
+    if (leased) {
+      this.#prefetch.receive(leased, receivedAt);
+      const interval = Math.min(CHECK_MILLIS_MAX, pb.toMillis(leased.lease) / CHECKS_PER_LEASE);
+      if (interval !== this.#checkMillis) this.#scheduleCheck(interval);
+    } else if (heartbeat && heartbeat.holdReason !== this.#holdReason) {
+      this.#holdReason = heartbeat.holdReason;
+      if (this.#holdReason) this.#connection.logger.warn(`${this.#name} is waiting for jobs: ${this.#holdReason}`);
     }
   }
 
@@ -175,31 +192,68 @@ export class Worker {
       this.#prefetch.reset();
       if (this.#running.size === 0 && this.#leases.size === 0) this.#drained.resolve();
     }
-    if (this.#leases.size > 0) this.#checkTimer ??= setTimeout(() => this.#checkLeases(), this.#checkMillis);
-    if (this.#isStreamAccepted) this.#send(performance.now());
+    if (this.#isStreamAccepted && !this.#unwritten) this.#send(performance.now());
+    const hadUnsent = this.#leases.hasUnsent;
+    this.#beginTurn();
+    if (!hadUnsent && this.#leases.hasUnsent) this.#advanceSoon(); // Sends the releases of stale jobs.
+  }
+
+  #beginTurn(): void {
     this.#turnEndsAt = performance.now() + TURN_MILLIS;
     this.#startHandlers();
   }
 
   #send(now: number): void {
     for (let next = this.#leases.takeRequest(now); next.length > 0; next = this.#leases.takeRequest(now)) {
-      this.#stream?.send({ settle: { settlements: next } });
+      const settlements = (this.#unwritten = next);
+      this.#stream?.send({ settle: { settlements } }, () => {
+        if (this.#unwritten !== settlements) return;
+        this.#unwritten = undefined;
+        this.#beginTurn();
+        this.#advanceSoon();
+      });
     }
     const credit = this.#state === 'working' && this.#prefetch.grant(this.#concurrency - this.#running.size, now);
     if (credit) this.#stream?.send({ credit });
   }
 
-  #checkLeases(): void {
-    this.#checkTimer = undefined;
-    if (this.#prefetch.releaseSurplus(performance.now())) this.#stream?.send({ credit: { revoke: true } });
-    this.#leases.queueDue(performance.now());
+  #scheduleCheck(interval = this.#checkMillis): void {
+    clearTimeout(this.#checkTimer);
+    this.#checkMillis = interval;
+    if (!this.#hasEnded()) this.#checkTimer = setTimeout(() => this.#check(), interval);
+  }
+
+  /** Does all that depends on time, so that a job needs no timer of its own. */
+  #check(): void {
+    this.#scheduleCheck();
+    const now = performance.now();
+    this.#pauses.tick(now);
+    if (this.#isStreamAccepted) {
+      const silenceMax = 2 * pb.toMillis(this.#lastReady?.heartbeatInterval) + CHECK_MILLIS_MAX;
+      if (this.#pauses.silence > silenceMax) this.#stream?.timeOut();
+      const idleHandlers = this.#concurrency - this.#running.size;
+      if (this.#prefetch.releaseSurplus(idleHandlers, now)) this.#stream?.send({ credit: { revoke: true } });
+    }
+    this.#leases.queueDue(now);
+    for (const lease of this.#running) {
+      lease.job.updateSignal(now);
+      if (now < lease.deadline + OVERRUN_MILLIS || lease.warned) continue;
+      lease.warned = true;
+      this.#connection.logger.warn(`Job ${lease.job.id} is past its time limit, and keeps its slot until the handler ends`);
+    }
     this.#advanceSoon();
   }
 
   #startHandlers(): void {
+    // A handler that blocks the event loop would hold these acks and renewals back until their leases expire.
+    if (this.#unwritten) return;
     while (this.#state === 'working' && this.#running.size < this.#concurrency) {
       const now = performance.now();
       if (now >= this.#turnEndsAt) return this.#advanceSoon();
+      if (this.#prefetch.recentlyFinished(now) < SHARED_TURN_JOBS_MIN) {
+        if (this.#leases.hasUnsent) return;
+        this.#turnEndsAt = now;
+      }
       const lease = this.#prefetch.take(now);
       if (!lease) return;
       void this.#handle(lease);
@@ -208,9 +262,11 @@ export class Worker {
 
   async #handle(lease: Lease): Promise<void> {
     this.#running.add(lease);
-    this.#leases.settle(lease, await runHandler(this.#handler, lease.job, this.#connection.logger));
+    const outcome = await runHandler(this.#handler, lease.job, this.#connection.logger);
+    const now = performance.now();
+    this.#leases.finish(lease, outcome, now);
     this.#running.delete(lease);
-    this.#prefetch.countFinished(performance.now());
+    this.#prefetch.countFinished(now);
     this.#advanceSoon();
     this.#startHandlers();
   }

@@ -4,12 +4,15 @@ import { HeldLeases } from '../dist/leases.js';
 import { Prefetch } from '../dist/prefetch.js';
 import { service } from '../dist/proto.js';
 
+/** @param {object} leased */
+const decoded = (leased) => service.Receive.responseDeserialize(service.Receive.responseSerialize(leased));
+
 function setUp() {
   const leases = new HeldLeases(console);
   const prefetch = new Prefetch(leases, 1000);
-  const leased = { messages: [{ token: 'running' }, { token: 'waiting' }], lease: { seconds: 30 } };
+  const leased = { messages: ['running', 'waiting'].map((token) => ({ token, messageId: token })), lease: { seconds: 30 } };
   prefetch.grant(2, 0);
-  prefetch.receive(service.Receive.responseDeserialize(service.Receive.responseSerialize(leased)), 0);
+  prefetch.receive(decoded(leased), 0);
   const running = prefetch.take(0) ?? assert.fail();
   /** @param {number} now */
   const sentAt = (now) => {
@@ -67,7 +70,53 @@ test('prefetch follows the rate of the handlers', () => {
   assert.equal(prefetch.grant(0, 0), undefined);
   for (let i = 0; i < 100; i++) prefetch.countFinished(0);
   assert.equal(prefetch.grant(0, 0)?.messages, 49);
-  assert.ok(prefetch.releaseSurplus(3000));
+  assert.ok(prefetch.releaseSurplus(0, 3000));
   assert.equal(prefetch.grant(1, 3000)?.messages, 1);
   assert.deepEqual(sentAt(3000), { waiting: 'RELEASE' });
+});
+
+test('credit waits for the answers about inherited leases', () => {
+  const { leases, prefetch, sentAt, answer } = setUp();
+  prefetch.reset();
+  leases.onDisconnect();
+  for (const [token, action] of Object.entries(sentAt(1000))) {
+    assert.equal(prefetch.grant(1, 1000), undefined);
+    answer({ token, action });
+  }
+  assert.ok(prefetch.grant(1, 1000));
+});
+
+test('unused credit is revoked, and again if a job crossed the revocation', () => {
+  const { prefetch } = setUp();
+  prefetch.take(0);
+  prefetch.grant(35, 0);
+  assert.ok(prefetch.releaseSurplus(1, 2000));
+  prefetch.receive(decoded({ messages: [{ token: 'crossed' }] }), 2000);
+  prefetch.take(2000);
+  assert.deepEqual([2000, 4000, 6000].map((now) => prefetch.releaseSurplus(1, now)), [false, true, false]);
+});
+
+test('with one attempt, only an explicit prefetch applies', () => {
+  for (const [jobsMax, expected] of [[undefined, 1], [5, 6]]) {
+    const prefetch = new Prefetch(new HeldLeases(console), jobsMax);
+    prefetch.receive(decoded({ maxAttempts: 1 }), 0);
+    for (let i = 0; i < 100; i++) prefetch.countFinished(0);
+    assert.equal(prefetch.grant(1, 0)?.messages, expected);
+  }
+});
+
+test('a job that waited a tenth of its time limit is released', () => {
+  const { prefetch, sentAt } = setUp();
+  prefetch.take(0);
+  prefetch.receive(decoded({ messages: [{ token: 'late' }], lease: { seconds: 30 }, timeLimit: { seconds: 5 } }), 0);
+  assert.equal(prefetch.take(1000), undefined);
+  assert.deepEqual(sentAt(1000), { late: 'RELEASE' });
+});
+
+test('a job is no older than its credit', () => {
+  const { prefetch } = setUp();
+  prefetch.take(0);
+  prefetch.grant(1, 20_000);
+  prefetch.receive(decoded({ messages: [{ token: 'next' }], lease: { seconds: 30 } }), 0);
+  assert.ok(prefetch.take(20_000));
 });

@@ -1,12 +1,13 @@
 """Runs the application's handler, and turns its outcome into a settlement."""
 
+import _thread
 import asyncio
 import inspect
+import queue
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
-from queue import SimpleQueue
 
 from . import _proto as pb
 from ._messages import Job, Reject, Retry
@@ -14,9 +15,11 @@ from ._retry import log
 from ._times import duration
 
 Handler = Callable[[Job], object]
+_Call = tuple[Job, Future[object]]
 
 # The server keeps no more than this.
 _REASON_CHARACTERS_MAX = 1000
+_GENERATOR = "the handler is a generator, so calling it does not run its code; remove its `yield`"
 
 
 class HandlerRunner:
@@ -26,20 +29,18 @@ class HandlerRunner:
     """
 
     def __init__(self, handler: Handler) -> None:
-        if not callable(handler):
-            raise TypeError(f"the handler must be a function, but is {handler!r}")
+        _check(handler)
         self._handler = handler
         self._is_async = inspect.iscoroutinefunction(handler)
-        self._calls: SimpleQueue[tuple[Job, Future[object]] | None] = SimpleQueue()
-        self._threads = self._busy = 0
+        self._calls: queue.SimpleQueue[_Call | None] = queue.SimpleQueue()
+        self._threads = self._idle_threads = 0
+        self._cancellable: set[Job] = set()
 
     async def run(self, job: Job) -> pb.Settlement:
         try:
             result = self._handler(job) if self._is_async else await self._call_on_thread(job)
-            if inspect.isawaitable(result):
-                await result
-            elif inspect.isgenerator(result) or inspect.isasyncgen(result):
-                raise TypeError("the handler is a generator, so its code has not run; remove its `yield`")
+            if result is not None:
+                await self._complete(job, result)
         except Reject as error:
             return pb.Settlement(action=pb.Settlement.REJECT, reason=_reason(error))
         except Retry as error:
@@ -52,25 +53,53 @@ class HandlerRunner:
             return pb.Settlement(action=pb.Settlement.NACK, reason=_reason(error, f"{type(error).__name__}: "))
         return pb.Settlement(action=pb.Settlement.ACK)
 
+    def cancel(self, job: Job, task: asyncio.Task[None]) -> None:
+        """Cancels a coroutine, once. A thread cannot be stopped, so its task keeps waiting for it."""
+        if job in self._cancellable:
+            self._cancellable.remove(job)
+            job.lease_lost = True
+            task.cancel()
+
     def close(self) -> None:
         for _ in range(self._threads):
             self._calls.put(None)
 
+    async def _complete(self, job: Job, result: object) -> None:
+        """Waits for work that the handler has returned instead of doing it."""
+        if inspect.isawaitable(result):
+            self._cancellable.add(job)
+            try:
+                result = await result
+                while inspect.iscoroutine(result):
+                    result = await result
+            finally:
+                self._cancellable.discard(job)
+        if isinstance(result, Future):
+            await asyncio.wrap_future(result)
+        elif inspect.isgenerator(result) or inspect.isasyncgen(result):
+            raise TypeError(_GENERATOR)
+
     async def _call_on_thread(self, job: Job) -> object:
-        if self._busy == self._threads:
-            threading.Thread(target=self._serve, name=f"mq-handler-{self._threads}", daemon=True).start()
-            self._threads += 1
         future: Future[object] = Future()
         future.set_running_or_notify_cancel()
-        self._calls.put((job, future))
-        self._busy += 1
+        thread = None
+        if self._idle_threads:
+            self._idle_threads -= 1
+            self._calls.put((job, future))
+        else:
+            name = f"mq-handler-{self._threads}"
+            thread = threading.Thread(target=self._serve, args=[(job, future)], name=name, daemon=True)
+            # Thread.start() waits until the thread has had the GIL, which takes long among busy handlers.
+            _thread.start_new_thread(_start, (thread, future))
+            self._threads += 1
         try:
             return await asyncio.wrap_future(future)
         finally:
-            self._busy -= 1
+            if thread is None or thread.ident is not None:
+                self._idle_threads += 1
 
-    def _serve(self) -> None:
-        while call := self._calls.get():
+    def _serve(self, call: _Call | None) -> None:
+        while call:
             job, future = call
             try:
                 future.set_result(self._handler(job))
@@ -78,6 +107,29 @@ class HandlerRunner:
                 # SystemExit would stop the event loop, and asyncio's futures refuse StopIteration.
                 is_plain = isinstance(error, Exception) and not isinstance(error, StopIteration)
                 future.set_exception(error if is_plain else RuntimeError(f"the handler raised {error!r}"))
+            call = self._calls.get()
+
+
+def _start(thread: threading.Thread, call: Future[object]) -> None:
+    try:
+        thread.start()
+    except RuntimeError as error:
+        call.set_exception(error)
+
+
+def _check(handler: Handler) -> None:
+    if not callable(handler):
+        raise TypeError(f"the handler must be a function, but is {handler!r}")
+    if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
+        raise TypeError(_GENERATOR)
+    try:
+        signature = inspect.signature(handler, follow_wrapped=False)
+    except (TypeError, ValueError):  # Some built-in functions have none.
+        return
+    try:
+        signature.bind(None)
+    except TypeError:
+        raise TypeError(f"the handler must take the job as its only argument, but takes {signature}") from None
 
 
 def _reason(error: BaseException, text: str = "") -> str:

@@ -1,5 +1,7 @@
 """Tracks a worker's leases across streams, until the server confirms their settlement. Does no I/O."""
 
+import math
+import os
 from dataclasses import dataclass
 from itertools import islice
 
@@ -12,40 +14,109 @@ from ._times import to_seconds
 _REQUEST_SETTLEMENTS_MAX = 1000
 _UNANSWERED_MAX = 4000
 _HELD_TOKENS_MAX = 1000
-# The server shortens leases to 2 s when it notices that their stream has ended, which can happen at any time.
+# The server shortens leases, by default to 2 s, when it notices that their stream was closed. That can be at any time.
 _INHERITED_RENEWAL_SECONDS = 1.0
+
+
+@dataclass(eq=False, slots=True)
+class Response:
+    """What the leases of one response share."""
+
+    bytes_each: int
+    duration: float
+    time_limit: float
+    received_at: float
 
 
 @dataclass(eq=False, slots=True)
 class Lease:
     job: Job
     token: str
-    response_number: int
-    size: int
-    duration: float
-    received_at: float
-    renewed_at: float  # The lease lasts for `duration` from this time.
+    response: Response
+    renewed_at: float  # The lease lasts for its duration from this time.
+    deadline: float  # When the handler reaches the time limit. A redelivery does not move it.
     renewing_since: float | None = None
+    refused: bool = False  # Whether the token can no longer be renewed.
     inherited: bool = False  # Whether it arrived on an earlier stream.
+    started: bool = False
+    redelivered: bool = False  # Whether the token is newer than the handler.
+    warned: bool = False  # Whether the worker has logged that the handler ignores the time limit.
     settlement: pb.Settlement | None = None
+
+    def is_fresh(self, now: float) -> bool:
+        """Whether enough of the lease and of the time limit is left to start a handler."""
+        return (
+            not self.refused and now - self.renewed_at <= self.response.duration / 2
+            and now - self.response.received_at <= self.response.time_limit / 10
+        )
+
+    def update_job(self) -> None:
+        if self.settlement is None:
+            expiry = -math.inf if self.refused else self.renewed_at + self.response.duration
+            self.job._held_until = min(expiry, self.deadline)
 
 
 class HeldLeases:
     def __init__(self) -> None:
         self._held: dict[str, Lease] = {}
+        self._latest_by_id: dict[str, Lease] = {}
         self._unsent: dict[str, Lease] = {}
-        self._refused: list[Lease] = []
-        self._responses = self._unanswered = 0
+        self._unstored: list[Lease] = []
+        self._recovering: set[str] = set()
+        self._unanswered = 0
+        self._pid = os.getpid()
 
     def __len__(self) -> int:
         return len(self._held)
 
+    def is_recovering(self) -> bool:
+        """Whether a lease from an earlier stream awaits its answer. New credit could cause its redelivery."""
+        return bool(self._recovering)
+
     def receive(self, leased: pb.ReceiveResponse, now: float) -> list[Lease]:
-        self._responses += 1
-        size, duration = leased.credit_bytes // max(1, len(leased.messages)), to_seconds(leased.lease)
-        leases = [Lease(Job(each), each.token, self._responses, size, duration, now, now) for each in leased.messages]
-        self._held.update((lease.token, lease) for lease in leases)
+        """Returns the leases that need a handler."""
+        size, time_limit = leased.credit_bytes // max(1, len(leased.messages)), to_seconds(leased.time_limit)
+        response = Response(size, to_seconds(leased.lease), time_limit or math.inf, now)
+        leases = []
+        for message in leased.messages:
+            job = Job(message)
+            earlier = self._latest_by_id.get(job.id)
+            if earlier and self._try_join(earlier, message.token, response):
+                continue
+            job._worker_pid = self._pid
+            lease = Lease(job, message.token, response, now, now + response.time_limit)
+            self._held[lease.token] = self._latest_by_id[job.id] = lease
+            leases.append(lease)
         return leases
+
+    def _try_join(self, lease: Lease, token: str, response: Response) -> bool:
+        """Gives a redelivery to the job's running handler or unconfirmed ack. A nack asks for the redelivery."""
+        if not lease.started or (lease.settlement and lease.settlement.action != pb.Settlement.ACK):
+            lease.refused = True
+            return False
+        del self._held[lease.token]
+        self._unsent.pop(lease.token, None)
+        self._held[token] = lease
+        lease.token, lease.response, lease.renewed_at = token, response, response.received_at
+        lease.renewing_since, lease.refused, lease.inherited, lease.redelivered = None, False, False, True
+        lease.update_job()
+        if lease.settlement:
+            lease.settlement.token = token
+            self._unsent[token] = lease
+        return True
+
+    def finish(self, lease: Lease, outcome: pb.Settlement, now: float) -> None:
+        """Settles a job whose handler has ended. One that knew of the loss may have quit early, and uses an attempt."""
+        lease.job._held_until = math.inf
+        if not lease.job._has_noticed_loss or outcome.action == pb.Settlement.REJECT or outcome.HasField("delay"):
+            self.settle(lease, outcome)
+        elif lease.redelivered:
+            self.release(lease)  # The expiry of the earlier token has used the attempt.
+        elif now >= lease.deadline:
+            self.settle(lease, pb.Settlement(action=pb.Settlement.NACK, reason="the handler reached the time limit"))
+        else:
+            reason = outcome.reason or "the handler lost its lease"
+            self.settle(lease, pb.Settlement(action=pb.Settlement.NACK, reason=reason, delay={"seconds": 0}))
 
     def settle(self, lease: Lease, settlement: pb.Settlement) -> None:
         if lease.settlement is None and lease.token in self._held:
@@ -58,11 +129,13 @@ class HeldLeases:
 
     def queue_due(self, now: float) -> None:
         """Queues the renewals that are due, and the settlements that the server could not store."""
-        self._unsent.update((lease.token, lease) for lease in self._refused)
-        self._refused.clear()
+        self._unsent.update((lease.token, lease) for lease in self._unstored)
+        self._unstored.clear()
         for lease in self._held.values():
-            interval = min(lease.duration / 3, _INHERITED_RENEWAL_SECONDS) if lease.inherited else lease.duration / 3
-            if lease.settlement is None and lease.renewing_since is None and now >= lease.renewed_at + interval:
+            if lease.settlement or lease.refused or lease.renewing_since is not None:
+                continue
+            interval = min(lease.response.duration / 3, _INHERITED_RENEWAL_SECONDS if lease.inherited else math.inf)
+            if now >= lease.renewed_at + interval:
                 self._unsent[lease.token] = lease
 
     def take_request(self, now: float) -> list[pb.Settlement]:
@@ -77,39 +150,46 @@ class HeldLeases:
 
     def on_result(self, result: pb.SettleResult) -> None:
         self._unanswered -= 1
+        self._recovering.discard(result.token)
         lease = self._held.get(result.token)
         if lease is None:
             return
         if result.action == pb.Settlement.RENEW:
             self._on_renewal(lease, result)
         elif not result.HasField("failed"):
-            del self._held[lease.token]
+            self._forget(lease)
         elif result.failed.retryable:
-            self._refused.append(lease)
+            self._unstored.append(lease)
         else:
-            del self._held[lease.token]
+            self._forget(lease)
             # A settlement that is repeated after a reconnect also fails if the first one succeeded.
             if result.action != pb.Settlement.RELEASE and not lease.inherited:
                 log.warning("%r was not settled, and may run again: %s", lease.job, result.failed.message)
+
+    def _forget(self, lease: Lease) -> None:
+        del self._held[lease.token]
+        if self._latest_by_id.get(lease.job.id) is lease:
+            del self._latest_by_id[lease.job.id]
 
     def _on_renewal(self, lease: Lease, result: pb.SettleResult) -> None:
         asked, lease.renewing_since = lease.renewing_since, None
         if not result.HasField("failed"):
             lease.renewed_at = asked or lease.renewed_at
-        elif not result.failed.retryable and lease.settlement is None:
+        elif not result.failed.retryable:
             # The lease stays held without renewals, because an ack succeeds until the job is leased again.
-            lease.job.lease_lost = True
-            lease.renewing_since = asked
+            lease.refused = True
+        lease.update_job()
 
     def on_disconnect(self) -> None:
         """Queues a settlement or a renewal of every lease for the next stream."""
         self._unsent, self._unanswered = dict(self._held), 0
-        self._refused.clear()
+        self._recovering = set(self._held)
+        self._unstored.clear()
         for lease in self._held.values():
             lease.inherited = True
 
     def previous_stream(self, ready: pb.ConsumeReady) -> pb.PreviousStream | None:
-        tokens = {lease.response_number: lease.token for lease in self._held.values()}
+        tokens = {lease.response: lease.token for lease in self._held.values()}
         if not ready.HasField("stream_id") or len(tokens) > _HELD_TOKENS_MAX:
             return None
         return pb.PreviousStream(stream_id=ready.stream_id, held_tokens=tokens.values())
@@ -118,4 +198,5 @@ class HeldLeases:
         for lease in self._held.values():
             lease.job.lease_lost = True
         self._held.clear()
+        self._latest_by_id.clear()
         self.on_disconnect()

@@ -1,7 +1,10 @@
 """What an application receives, and what a handler raises to choose a job's outcome."""
 
 import json
+import math
+import os
 from datetime import datetime, timezone
+from time import monotonic
 from typing import Any, NamedTuple
 
 from . import _proto as pb
@@ -45,15 +48,41 @@ class Message:
 class Job(Message):
     """A message that is leased to a worker."""
 
-    lease_lost = False
-    """Becomes true when the worker learns that it no longer holds the job. A long handler should then stop."""
+    _held_until = math.inf
+    _worker_pid = 0
+    _has_noticed_loss = False
+
+    @property
+    def lease_lost(self) -> bool:
+        """Whether the lease or the group's time limit has run out, so that another worker may have the job.
+
+        A long handler should then stop. Once it has read True, the flag stays so, and returning does not ack the job.
+        """
+        # A forked child does not see the renewals.
+        if monotonic() >= self._held_until and os.getpid() == self._worker_pid:
+            self._has_noticed_loss = True
+        return self._has_noticed_loss
+
+    @lease_lost.setter
+    def lease_lost(self, value: bool) -> None:
+        self._has_noticed_loss = value
+
+    def __getstate__(self) -> dict[str, object]:
+        """A copy does not see the renewals, so its lease must not run out."""
+        return {**vars(self), "_held_until": math.inf}
 
 
-class Reject(Exception):
+class _Outcome(Exception):
+    def __reduce__(self) -> tuple[object, ...]:
+        """Lets a process pool return the exception. It bypasses `__init__`, whose parameters a subclass may change."""
+        return Exception.__new__, (type(self), *self.args), vars(self)
+
+
+class Reject(_Outcome):
     """Raised by a handler to dead-letter its job without further attempts."""
 
 
-class Retry(Exception):
+class Retry(_Outcome):
     """Raised by a handler to fail this attempt, and to replace the group's backoff with `delay`."""
 
     def __init__(self, reason: str, delay: Seconds) -> None:

@@ -9,6 +9,7 @@ from ._connection import Connection, Stream
 from ._errors import MqError
 from ._handler import Handler, HandlerRunner
 from ._leases import HeldLeases, Lease
+from ._pauses import Pauses
 from ._prefetch import Prefetch
 from ._retry import Reconnects, log
 from ._signals import stop_on_signal
@@ -19,6 +20,8 @@ _CHECKS_PER_LEASE = 6
 _CHECK_SECONDS_MAX = 0.25
 # How long the server gets to confirm the last nacks, and then to end the stream.
 _CLOSE_SECONDS = 2.0
+# How long a handler may take to stop at the time limit before the worker warns.
+_OVERRUN_SECONDS = 1.0
 
 
 class AsyncWorker:
@@ -26,10 +29,10 @@ class AsyncWorker:
 
     def __init__(
         self, connection: Connection, topic: str, group: str, handler: Handler, *, concurrency: int = 1,
-        prefetch_max: int = 1000, lease: Seconds | None = None, priority_order: bool = False,
+        prefetch_max: int | None = None, lease: Seconds | None = None, priority_order: bool = False,
         drain_timeout: Seconds = 30,
     ) -> None:
-        for name, value, least in (("concurrency", concurrency, 1), ("prefetch_max", prefetch_max, 0)):
+        for name, value, least in (("concurrency", concurrency, 1), ("prefetch_max", prefetch_max or 0, 0)):
             if not isinstance(value, int) or value < least:
                 raise ValueError(f"{name} must be an integer of at least {least}, but is {value!r}")
         self._connection = connection
@@ -45,12 +48,15 @@ class AsyncWorker:
         self._prefetch = Prefetch(self._leases, prefetch_max)
         self._running: dict[Lease, asyncio.Task[None]] = {}
         self._stream: Stream[pb.ConsumeResponse] | None = None  # Set while the server has accepted one.
-        self._check_timer: asyncio.TimerHandle | None = None
+        self._pauses = Pauses(monotonic())
+        self._silence_max = 0.0
+        self._hold_reason = ""
         self._check_seconds = _CHECK_SECONDS_MAX
         self._is_advance_scheduled = False
         self._failure: Exception | None = None
         self._stopping, self._drained = asyncio.Event(), asyncio.Event()
         self._loop = asyncio.get_running_loop()
+        self._check_timer = self._loop.call_later(self._check_seconds, self._check)
         self._task = asyncio.create_task(self._work())
 
     def stop(self) -> None:
@@ -97,6 +103,7 @@ class AsyncWorker:
             self._leases.abandon()
             self._give_up_handlers()
             self._handler.close()
+            self._check_timer.cancel()
             reader.cancel()
             await asyncio.wait([reader])
 
@@ -136,26 +143,38 @@ class AsyncWorker:
                     stream.send(pb.ConsumeRequest(init=init))
                     ready = (await stream.read(self._connection.timeout)).ready
                     reconnects.accepted = True
-                    await self._read(stream, 2 * to_seconds(ready.heartbeat_interval))
+                    await self._read(stream, ready)
             except MqError as error:
                 if not self._drained.is_set():
                     await reconnects.pause_or_raise(error)
 
-    async def _read(self, stream: Stream[pb.ConsumeResponse], silence_max: float) -> None:
+    async def _read(self, stream: Stream[pb.ConsumeResponse], ready: pb.ConsumeReady) -> None:
+        self._pauses.silence, self._silence_max = 0, 2 * to_seconds(ready.heartbeat_interval) + _CHECK_SECONDS_MAX
+        self._prefetch.max_attempts = ready.max_attempts
         self._stream, stream.on_written = stream, self._advance_soon
         try:
             while True:
                 self._advance_soon()
-                response = await stream.read(silence_max)
-                for result in response.settled.results:
-                    self._leases.on_result(result)
-                if response.HasField("leased"):
-                    self._prefetch.receive(response.leased, monotonic())
-                    self._check_seconds = min(_CHECK_SECONDS_MAX, to_seconds(response.leased.lease) / _CHECKS_PER_LEASE)
+                self._on_response(await stream.read())
         finally:
             self._stream = None
             self._prefetch.reset()
             self._leases.on_disconnect()
+
+    def _on_response(self, response: pb.ConsumeResponse) -> None:
+        received_at = self._pauses.on_response(monotonic())
+        for result in response.settled.results:
+            self._leases.on_result(result)
+        if response.HasField("leased"):
+            self._prefetch.receive(response.leased, received_at)
+            interval = min(_CHECK_SECONDS_MAX, to_seconds(response.leased.lease) / _CHECKS_PER_LEASE)
+            if interval != self._check_seconds:
+                self._check_seconds = interval
+                self._schedule_check()
+        elif response.HasField("heartbeat") and response.heartbeat.hold_reason != self._hold_reason:
+            self._hold_reason = response.heartbeat.hold_reason
+            if self._hold_reason:
+                log.warning("%s is waiting for jobs: %s", self._name, self._hold_reason)
 
     def _advance_soon(self) -> None:
         """Defers the next step, so that the jobs that finish in one turn of the loop share a request."""
@@ -172,8 +191,6 @@ class AsyncWorker:
                 self._drained.set()
         while len(self._running) < self._concurrency and (lease := self._prefetch.take(now)):
             self._running[lease] = asyncio.create_task(self._handle(lease))
-        if self._leases and not self._check_timer:
-            self._check_timer = self._loop.call_later(self._check_seconds, self._check_leases)
         # Settlements gather while an earlier request is being written.
         if self._stream and not self._stream.unwritten:
             self._send(self._stream, now)
@@ -185,15 +202,34 @@ class AsyncWorker:
             if credit := self._prefetch.grant(self._concurrency - len(self._running), now):
                 stream.send(pb.ConsumeRequest(credit=credit))
 
-    def _check_leases(self) -> None:
-        self._check_timer = None
-        if self._prefetch.release_surplus(monotonic()) and self._stream:
+    def _schedule_check(self) -> None:
+        self._check_timer.cancel()
+        self._check_timer = self._loop.call_later(self._check_seconds, self._check)
+
+    def _check(self) -> None:
+        """Does all that depends on time, so that a job needs no timer of its own."""
+        self._schedule_check()
+        now = monotonic()
+        self._pauses.tick(now)
+        if self._stream and self._pauses.silence > self._silence_max:
+            self._stream.cancel()
+        if self._prefetch.release_surplus(self._concurrency - len(self._running), now) and self._stream:
             self._stream.send(pb.ConsumeRequest(credit=pb.Credit(revoke=True)))
-        self._leases.queue_due(monotonic())
+        self._leases.queue_due(now)
+        for lease, task in self._running.items():
+            if now >= lease.deadline:
+                self._handler.cancel(lease.job, task)
+            if now >= lease.deadline + _OVERRUN_SECONDS and not lease.warned:
+                lease.warned = True
+                log.warning("%r is past its time limit, and keeps its slot until the handler ends", lease.job)
         self._advance_soon()
 
     async def _handle(self, lease: Lease) -> None:
-        self._leases.settle(lease, await self._handler.run(lease.job))
+        # Another task may have blocked the loop since this one was created.
+        if monotonic() < lease.job._held_until:
+            self._leases.finish(lease, await self._handler.run(lease.job), monotonic())
+        else:
+            self._leases.release(lease)
         self._running.pop(lease, None)
         self._prefetch.count_finished(monotonic())
         self._advance_soon()

@@ -1,4 +1,4 @@
-"""A real broker for an application's tests. It needs Java 17 and mq-embedded.jar."""
+"""For tests: jobs to call a handler with, and a real broker that needs Java 17 and mq-embedded.jar."""
 
 from __future__ import annotations
 
@@ -9,12 +9,33 @@ import subprocess
 import tempfile
 import threading
 from collections.abc import Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta
 
-__all__ = ["EmbeddedBroker"]
+from . import _proto as pb, _times
+from ._messages import Job
+from ._outgoing import Outgoing, Payload
+
+__all__ = ["EmbeddedBroker", "create_job"]
 
 # Longer than the broker's own limits, so that only a frozen process is killed.
 _TIMEOUT_SECONDS = 120
+
+
+def create_job(
+    payload: Payload, *, key: bytes | str | None = None, headers: Mapping[str, str] | None = None, attempt: int = 1,
+    id: str | None = None, topic: str = "test", partition: int = 0, offset: int = 0, timestamp: datetime | None = None,
+    lease_lost: bool = False,
+) -> Job:
+    """Builds a job for a handler's unit test. The payload is encoded as by `publish`. `lease_lost` can be set later."""
+    content = Outgoing(topic, payload, key=key, headers=headers)
+    record = pb.Records.FromString(content.record).records[0]
+    job = Job(pb.Message(
+        message_id=id or f"{topic}-{partition}-{offset}", topic=topic, partition=partition, offset=offset,
+        key=content.key, payload=record.payload, headers=dict(record.headers), delivery_attempt=attempt,
+        timestamp=_times.timestamp(timestamp or datetime.now().astimezone()),
+    ))
+    job.lease_lost = lease_lost
+    return job
 
 
 class EmbeddedBroker:

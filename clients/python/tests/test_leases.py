@@ -1,4 +1,5 @@
 import unittest
+from unittest.mock import patch
 
 from mq_client import _proto as pb
 from mq_client._leases import HeldLeases
@@ -10,9 +11,9 @@ ACK, RELEASE, RENEW = pb.Settlement.ACK, pb.Settlement.RELEASE, pb.Settlement.RE
 class LeasesTest(unittest.TestCase):
     def setUp(self) -> None:
         self.leases = HeldLeases()
-        self.prefetch = Prefetch(self.leases, 1000)
+        self.prefetch = Prefetch(self.leases, None)
         self.prefetch.grant(2, 0)
-        messages = [pb.Message(token="running"), pb.Message(token="waiting")]
+        messages = [pb.Message(message_id=name, token=name) for name in ("running", "waiting")]
         self.prefetch.receive(pb.ReceiveResponse(messages=messages, lease={"seconds": 30}), 0)
         running = self.prefetch.take(0)
         assert running
@@ -30,7 +31,8 @@ class LeasesTest(unittest.TestCase):
     def test_refused_renewal_tells_the_handler(self) -> None:
         self.sent_at(10)
         self.leases.on_result(pb.SettleResult(token="running", action=RENEW, failed={"reason": "LEASE_LOST"}))
-        self.assertTrue(self.running.job.lease_lost)
+        with patch("mq_client._messages.monotonic", return_value=10):
+            self.assertTrue(self.running.job.lease_lost)
         self.assertEqual(self.sent_at(25), {})
 
     def test_job_with_an_expired_lease_is_not_started(self) -> None:
@@ -60,6 +62,43 @@ class LeasesTest(unittest.TestCase):
         for _ in range(100):
             self.prefetch.count_finished(0)
         self.assertEqual(self.prefetch.grant(0, 0), pb.Credit(messages=49))
-        self.assertTrue(self.prefetch.release_surplus(3))
+        self.assertTrue(self.prefetch.release_surplus(0, 3))
         self.assertEqual(self.prefetch.grant(1, 3), pb.Credit(messages=1, bytes=16 * 1024 * 1024))
         self.assertEqual(self.sent_at(3), {"waiting": RELEASE})
+
+    def test_credit_waits_for_the_answers_about_inherited_leases(self) -> None:
+        self.prefetch.reset()
+        self.leases.on_disconnect()
+        for token in self.sent_at(1):
+            self.assertIsNone(self.prefetch.grant(1, 1))
+            self.leases.on_result(pb.SettleResult(token=token, action=RENEW if token == "running" else RELEASE))
+        self.assertIsNotNone(self.prefetch.grant(1, 1))
+
+    def test_unused_credit_is_revoked_and_again_if_a_job_crossed_the_revocation(self) -> None:
+        self.prefetch.take(0)
+        self.prefetch.grant(35, 0)
+        self.assertTrue(self.prefetch.release_surplus(1, 2))
+        self.prefetch.receive(pb.ReceiveResponse(messages=[pb.Message(token="crossed")]), 2)
+        self.prefetch.take(2)
+        self.assertEqual([self.prefetch.release_surplus(1, now) for now in (2, 4, 6)], [False, True, False])
+
+    def test_with_one_attempt_only_an_explicit_prefetch_applies(self) -> None:
+        for jobs_max, expected in ((None, 1), (5, 6)):
+            prefetch = Prefetch(self.leases, jobs_max)
+            prefetch.receive(pb.ReceiveResponse(max_attempts=1), 0)
+            for _ in range(100):
+                prefetch.count_finished(0)
+            self.assertEqual(prefetch.grant(1, 0), pb.Credit(messages=expected, bytes=16 * 1024 * 1024))
+
+    def test_job_that_waited_a_tenth_of_its_time_limit_is_released(self) -> None:
+        self.prefetch.take(0)
+        leased = pb.ReceiveResponse(messages=[{"token": "late"}], lease={"seconds": 30}, time_limit={"seconds": 5})
+        self.prefetch.receive(leased, 0)
+        self.assertIsNone(self.prefetch.take(1))
+        self.assertEqual(self.sent_at(1), {"late": RELEASE})
+
+    def test_job_is_no_older_than_its_credit(self) -> None:
+        self.prefetch.take(0)
+        self.prefetch.grant(1, 20)
+        self.prefetch.receive(pb.ReceiveResponse(messages=[{"token": "next"}], lease={"seconds": 30}), 0)
+        self.assertIsNotNone(self.prefetch.take(20))

@@ -81,5 +81,5 @@ class ProcessTest(unittest.TestCase):
             yield job
 
         with self.assertLogs():
-            settlement = asyncio.run(HandlerRunner(handler).run(Job(pb.Message())))
+            settlement = asyncio.run(HandlerRunner(lambda job: handler(job)).run(Job(pb.Message())))
         self.assertIn("generator", settlement.reason)
