@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import TYPE_CHECKING, Any, Literal
 
 from . import _proto as pb
+from ._checks import check_name, check_options
 from ._connection import Connection
 from ._consumer import AsyncConsumer
 from ._handler import Handler
+from ._home_loop import HomeLoop, run_on
 from ._messages import Published
 from ._options import ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions
 from ._outgoing import Outgoing, Payload
@@ -22,12 +25,13 @@ if TYPE_CHECKING:
 
 
 class AsyncClient:
-    """A client for one event loop. It connects at its first use, to any one of the addresses."""
+    """A client that event loops and threads can share. It connects at its first use, to any one of the addresses."""
 
     def __init__(self, addresses: str | Sequence[str] = "localhost:50051", **options: Unpack[ClientOptions]) -> None:
-        _check_names(options, ClientOptions)
-        self._connection = Connection(addresses, options)
-        self._publisher = Publisher(self._connection, options.get("buffer_bytes", 16 * 1024 * 1024))
+        check_options(options, ClientOptions)
+        self._home = HomeLoop()
+        self._connection = Connection(addresses, options, self._home)
+        self._publisher = Publisher(self._connection, self._home, options.get("buffer_bytes", 16 * 1024 * 1024))
         self._workers: set[AsyncWorker] = set()
         self._consumers: set[AsyncConsumer] = set()
 
@@ -40,18 +44,21 @@ class AsyncClient:
     ) -> asyncio.Future[Published]:
         """Publishes in the background, and waits only while the buffer is full. The future may be ignored."""
         future = self._submit(Outgoing(topic, payload, **options), enqueued=True)
-        await self._publisher.wait_for_room()
+        if self._publisher.is_full():
+            await self._home.run(self._publisher.wait_for_room)
         return future
 
     async def flush(self) -> None:
         """Waits for all earlier messages. Raises the first failure of an enqueued message since the last flush."""
-        await self._publisher.flush()
+        await self._home.run(self._publisher.flush)
 
     def worker(self, topic: str, group: str, handler: Handler, **options: Unpack[WorkerOptions]) -> AsyncWorker:
         """Starts a worker in a queue group. It acks a job if the handler returns, and nacks it if the handler raises.
 
         A coroutine function runs on the event loop and must not block it. Any other handler runs on a thread.
         """
+        check_options(options, WorkerOptions)
+        topic, group = check_name("topic", topic), check_name("group", group)
         worker = AsyncWorker(self._connection, topic, group, handler, **options)
         self._workers.add(worker)
         worker._task.add_done_callback(lambda _: self._workers.discard(worker))
@@ -59,7 +66,8 @@ class AsyncClient:
 
     def consumer(self, topic: str, group: str, **options: Unpack[ConsumerOptions]) -> AsyncConsumer:
         """Joins a log group, whose members share the topic's partitions and read each in order."""
-        consumer = AsyncConsumer(self._connection, topic, group, **options)
+        check_options(options, ConsumerOptions)
+        consumer = AsyncConsumer(self._connection, check_name("topic", topic), check_name("group", group), **options)
         self._consumers.add(consumer)
         consumer._task.add_done_callback(lambda _: self._consumers.discard(consumer))
         return consumer
@@ -73,6 +81,9 @@ class AsyncClient:
         self, topic: str, group: str, *, mode: Literal["queue", "log"] = "queue", **settings: Unpack[GroupSettings]
     ) -> None:
         """Creates a group that starts at the topic's oldest message, or adds the topic and settings to the group."""
+        topic, group = check_name("topic", topic), check_name("group", group)
+        if not isinstance(mode, str) or mode.lower() not in ("queue", "log"):
+            raise ValueError(f"mode must be 'queue' or 'log', but is {mode!r}")
         fields = {"ack_mode": mode.upper(), **_fields(settings, GroupSettings)}
         request = pb.AlterConsumerGroupRequest(consumer_group=group, topics=[topic], settings=fields)
         await self._connection.call("AlterConsumerGroup", request, pb.GroupSettings)
@@ -84,44 +95,49 @@ class AsyncClient:
 
     async def pause_group(self, group: str, period: Seconds | None = None) -> None:
         """Stops deliveries for a period, or until `resume_group`. Workers finish the jobs that they hold."""
+        check_name("group", group)
         request = pb.PauseConsumerGroupRequest(consumer_group=group, duration=duration("period", period))
         await self._connection.call("PauseConsumerGroup", request, pb.GroupPause)
 
     async def resume_group(self, group: str) -> None:
         """Ends a pause. Also succeeds if the group is not paused."""
-        request = pb.ResumeConsumerGroupRequest(consumer_group=group)
+        request = pb.ResumeConsumerGroupRequest(consumer_group=check_name("group", group))
         await self._connection.call("ResumeConsumerGroup", request, pb.ResumeConsumerGroupResponse)
 
     async def close(self) -> None:
         """Drains the workers, closes the consumers, flushes and disconnects. Raises what `flush` would."""
         try:
-            for worker in self._workers:
-                worker.stop()
-            await asyncio.gather(*(each._task for each in self._workers), *(each.close() for each in self._consumers))
-            await self._publisher.close()
+            await asyncio.gather(*(
+                run_on(loop, partial(_stop, member))
+                for member in self._workers | self._consumers if (loop := member._task.get_loop()).is_running()
+            ))
+            await self._home.run(self._publisher.close)
+            self._home.release()
         finally:
             await self._connection.close()
 
     async def __aenter__(self) -> AsyncClient:
+        self._home.adopt_running_loop()
         return self
 
     async def __aexit__(self, *_: object) -> None:
         await self.close()
 
     def _submit(self, message: Outgoing, *, enqueued: bool) -> asyncio.Future[Published]:
-        loop = asyncio.get_running_loop()
-        future: asyncio.Future[Published] = loop.create_future()
-        self._publisher.submit(loop, message, future, enqueued=enqueued)
+        future: asyncio.Future[Published] = asyncio.get_running_loop().create_future()
+        self._publisher.submit(message, future, enqueued=enqueued)
         return future
 
 
-def _check_names(options: Mapping[str, object], declared: Any) -> None:
-    for name in options:
-        if name not in declared.__annotations__:
-            raise TypeError(f"unknown option {name!r}; expected one of {', '.join(declared.__annotations__)}")
+async def _stop(member: AsyncWorker | AsyncConsumer) -> None:
+    if isinstance(member, AsyncWorker):
+        member.stop()
+        await member._task
+    else:
+        await member.close()
 
 
 def _fields(settings: Mapping[str, Any], declared: Any) -> dict[str, Any]:
-    _check_names(settings, declared)
+    check_options(settings, declared)
     types = declared.__annotations__
     return {name: duration(name, value) if types[name] == Seconds else value for name, value in settings.items()}

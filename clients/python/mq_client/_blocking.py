@@ -2,40 +2,24 @@
 
 from __future__ import annotations
 
-import atexit
-import os
 from collections.abc import Sequence
 from concurrent.futures import Future
-from contextlib import suppress
 from functools import cached_property
 from typing import TYPE_CHECKING, Literal
-from weakref import WeakKeyDictionary
 
 from ._async_client import AsyncClient
 from ._consumer import AsyncConsumer
-from ._errors import MqError
 from ._handler import Handler
 from ._loop_thread import LoopThread, shared_loop_thread
 from ._messages import Message, Published
 from ._options import ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions
 from ._outgoing import Outgoing, Payload
-from ._publisher import Publisher
 from ._signals import stop_on_signal
 from ._times import Seconds
 from ._worker import AsyncWorker
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
-
-_publisher_pids: WeakKeyDictionary[Publisher, int] = WeakKeyDictionary()
-
-
-@atexit.register
-def _flush_at_exit() -> None:
-    for publisher, pid in list(_publisher_pids.items()):
-        if pid == os.getpid():
-            with suppress(MqError):  # The publisher has logged it.
-                shared_loop_thread().wait(publisher.flush)
 
 
 class Client:
@@ -48,7 +32,6 @@ class Client:
     @cached_property
     def _thread(self) -> LoopThread:
         """Starts at the first use, so that a server such as gunicorn can create the client before it forks."""
-        _publisher_pids[self._publisher] = os.getpid()
         return shared_loop_thread()
 
     def publish(self, topic: str, payload: Payload, **options: Unpack[PublishOptions]) -> Published:
@@ -112,7 +95,7 @@ class Client:
     def _submit(self, message: Outgoing, *, enqueued: bool) -> Future[Published]:
         self._thread.check_caller()
         future: Future[Published] = Future()
-        self._publisher.submit(self._thread.loop, message, future, enqueued=enqueued)
+        self._publisher.submit(message, future, enqueued=enqueued)
         return future
 
 

@@ -12,6 +12,7 @@ from google.protobuf.message import Message
 
 from ._credentials import Credentials
 from ._errors import MqError, UnavailableError, closed, from_status, unavailable
+from ._home_loop import HomeLoop, run_on
 from ._nodes import Nodes, parse_addresses
 from ._options import ClientOptions
 from ._retry import retry, time_left
@@ -71,11 +72,20 @@ class Stream(Generic[R]):
 
 
 class Connection:
-    def __init__(self, addresses: str | Sequence[str], options: ClientOptions) -> None:
-        parsed = parse_addresses(addresses)
+    """Usable on any event loop. Unary calls move to the home loop, and a stream stays on the loop that opens it."""
+
+    def __init__(self, addresses: str | Sequence[str], options: ClientOptions, home: HomeLoop) -> None:
+        self._addresses = parse_addresses(addresses)
         self.timeout = seconds("timeout", options.get("timeout", 60))
-        self._credentials = Credentials(parsed, options)
-        self._nodes = Nodes(parsed, self._credentials.tls, seconds("keepalive", options.get("keepalive", 5)))
+        if not self.timeout:
+            raise ValueError("timeout must be positive")
+        self._keepalive = seconds("keepalive", options.get("keepalive", 5))
+        if self._keepalive < 2:
+            raise ValueError("keepalive must be at least 2 s, because the server disconnects clients that ping often")
+        self._credentials = Credentials(self._addresses, options)
+        self._home = home
+        self._nodes: dict[asyncio.AbstractEventLoop, Nodes] = {}
+        self._closed = False
 
     async def call(
         self, method: str, request: Message, response: type[R],
@@ -90,7 +100,8 @@ class Connection:
                 call = channel.unary_unary(_SERVICE + method)
                 return _decode(response, await call(encoded, metadata=metadata, timeout=time_left(until)))
 
-        return await retry(attempt, monotonic() + self.timeout if deadline is None else deadline, idempotent_until)
+        end = monotonic() + self.timeout if deadline is None else deadline
+        return await self._home.run(lambda: retry(attempt, end, idempotent_until))
 
     @asynccontextmanager
     async def stream(self, method: str, response: type[R]) -> AsyncIterator[Stream[R]]:
@@ -103,15 +114,31 @@ class Connection:
                 stream.cancel()
 
     async def close(self) -> None:
-        await self._nodes.close()
+        self._closed = True
+        await self._disconnect(list(self._nodes))
+
+    async def _disconnect(self, loops: list[asyncio.AbstractEventLoop]) -> None:
+        for loop in loops:
+            if nodes := self._nodes.pop(loop, None):
+                await (run_on(loop, nodes.close) if loop.is_running() else nodes.close())
+
+    async def _nodes_of_running_loop(self) -> Nodes:
+        if self._closed:
+            raise closed()
+        loop = asyncio.get_running_loop()
+        if not (nodes := self._nodes.get(loop)):
+            nodes = self._nodes[loop] = Nodes(self._addresses, self._credentials.tls, self._keepalive)
+            await self._disconnect([each for each in list(self._nodes) if each.is_closed()])
+        return nodes
 
     @asynccontextmanager
     async def _channel(self) -> AsyncIterator[grpc.aio.Channel]:
-        channel = await self._nodes.pick()
+        nodes = await self._nodes_of_running_loop()
+        channel = await nodes.pick()
         try:
             yield channel
         except asyncio.CancelledError:
-            if not self._nodes.closed:
+            if not nodes.closed:
                 raise
             # Closing a channel cancels its calls, which must not look as if the caller's task was cancelled.
             error = closed()
@@ -120,7 +147,7 @@ class Connection:
         except (grpc.aio.AioRpcError, MqError) as failure:
             error = failure if isinstance(failure, MqError) else from_status(failure)
             if isinstance(error, UnavailableError):
-                self._nodes.avoid(channel)
+                nodes.avoid(channel)
             raise error from None
 
 

@@ -2,6 +2,7 @@
 
 import asyncio
 import base64
+import inspect
 import ipaddress
 import re
 import threading
@@ -10,6 +11,7 @@ from pathlib import Path
 
 import grpc
 
+from ._checks import check_flag
 from ._errors import unavailable
 from ._options import ClientOptions, Tls
 
@@ -23,10 +25,13 @@ class Credentials:
         may_sign_in = self.tls or options.get("allow_plaintext_sign_in") or all(map(_is_loopback, addresses))
         if (user is not None or token is not None) and not may_sign_in:
             raise ValueError("passwords and tokens are not sent to another machine in plain text; set tls")
+        if inspect.iscoroutinefunction(options.get("token")):
+            raise TypeError("the token function runs on a thread, so it must not be async")
         self._provider = token if callable(token) else None
-        self._header = _bearer(token) if isinstance(token, str) else None
+        self._header = None if token is None or callable(token) else _bearer(token)
         if user is not None:
-            self._header = "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
+            pair = f"{_text('user', user)}:{_text('password', password)}"
+            self._header = "Basic " + base64.b64encode(pair.encode()).decode()
 
     async def metadata(self, timeout: float) -> tuple[tuple[str, str], ...]:
         header = self._header
@@ -43,14 +48,24 @@ class Credentials:
 
 def _channel_credentials(tls: Tls | bool) -> object:
     if not isinstance(tls, Tls):
-        return grpc.ssl_channel_credentials() if tls else None
+        return grpc.ssl_channel_credentials() if check_flag("tls", tls, "True, False or a Tls") else None
     if (tls.certificate is None) != (tls.key is None):
         raise ValueError("a client certificate needs both certificate and key")
     paths = (tls.ca, tls.key, tls.certificate)
     return grpc.ssl_channel_credentials(*(None if path is None else Path(path).read_bytes() for path in paths))
 
 
-def _bearer(token: str) -> str:
+def _text(name: str, value: object) -> str:
+    if isinstance(value, (bytes, bytearray)):
+        return value.decode()
+    # Configuration files turn digits into numbers, and frameworks have lazy strings.
+    if not hasattr(value, "encode") and type(value) is not int:
+        raise TypeError(f"{name} must be a string or bytes, but has the type {type(value).__name__}")
+    return f"{value}"
+
+
+def _bearer(given: object) -> str:
+    token = _text("token", given)
     if not re.fullmatch("[!-~]+", token):
         raise ValueError("a token must consist of visible ASCII characters; check it for a trailing newline")
     return "Bearer " + token

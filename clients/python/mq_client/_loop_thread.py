@@ -1,23 +1,24 @@
-"""The event loop behind the blocking clients."""
+"""The event loop that clients share in the background."""
 
 import asyncio
 import os
 import threading
 from collections.abc import Callable, Coroutine
-from functools import cache
 from typing import Any, TypeVar
 
+from . import _gevent
 from ._nodes import check_process
 
 T = TypeVar("T")
-_creation_lock = threading.Lock()
 
 
 class LoopThread:
     def __init__(self, pid: int) -> None:
-        self.loop = asyncio.new_event_loop()
+        self.loop = _gevent.GreenletLoop() if _gevent.is_active() else asyncio.new_event_loop()
         self._pid = pid
         self._thread = threading.Thread(target=self.loop.run_forever, name="mq-client", daemon=True)
+
+    def start(self) -> None:
         self._thread.start()
 
     def check_caller(self) -> None:
@@ -41,10 +42,20 @@ class LoopThread:
         return self.wait(on_loop)
 
 
-_of_process = cache(LoopThread)
+_by_pid: dict[int, LoopThread] = {}
 
 
 def shared_loop_thread() -> LoopThread:
-    """All clients share one loop, because grpc.aio logs spurious errors if several loops use it at once."""
-    with _creation_lock:
-        return _of_process(os.getpid())
+    """Takes no lock, because one that was created before gevent's patches would block all greenlets."""
+    pid = os.getpid()
+    if pid not in _by_pid:
+        candidate = LoopThread(pid)
+        if _by_pid.setdefault(pid, candidate) is not candidate:
+            candidate.loop.close()
+            return _by_pid[pid]
+        try:
+            candidate.start()
+        except RuntimeError:
+            del _by_pid[pid]
+            raise
+    return _by_pid[pid]

@@ -3,11 +3,12 @@
 import asyncio
 import os
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from functools import cache
 
 import grpc
 
+from . import _gevent
 from ._errors import closed, unavailable
 from ._version import VERSION
 
@@ -26,16 +27,22 @@ def check_process(pid: int) -> None:
 
 
 def parse_addresses(addresses: str | Sequence[str]) -> list[str]:
-    parsed = [address.strip() for address in (addresses.split(",") if isinstance(addresses, str) else addresses)]
-    if not parsed or not all(re.fullmatch(r"[^/\s]+:\d+", address) for address in parsed):
+    given = addresses.split(",") if isinstance(addresses, str) else addresses
+    parsed = [str(address).strip() for address in given] if isinstance(given, Iterable) else []
+    if not parsed or not all(map(_is_address, parsed)):
         raise ValueError(f"expected one or more addresses of the form host:port, but got {addresses!r}")
     return parsed
 
 
+def _is_address(text: str) -> bool:
+    match = re.fullmatch(r"[^/\s]+:(\d+)", text)
+    return match is not None and int(match[1]) < 65_536
+
+
 class Nodes:
+    """Confined to one event loop."""
+
     def __init__(self, addresses: list[str], tls: object, keepalive: float) -> None:
-        if keepalive < 2:
-            raise ValueError("keepalive must be at least 2 s, because the server disconnects clients that ping often")
         self._addresses = addresses
         self._tls = tls
         self._keepalive_millis = round(keepalive * 1000)
@@ -95,6 +102,8 @@ class Nodes:
         return channel
 
     def _open(self, address: str) -> grpc.aio.Channel:
+        if _gevent.is_active():
+            _gevent.start_grpc_poller()
         options = [
             ("grpc.primary_user_agent", f"mq-python/{VERSION}"),
             ("grpc.max_receive_message_length", -1),

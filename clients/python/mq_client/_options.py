@@ -22,7 +22,7 @@ class ClientOptions(TypedDict, total=False):
     tls: Tls | bool
     user: str
     password: str
-    token: str | Callable[[], str]
+    token: str | bytes | Callable[[], str]
     """An API token or a JWT. A function is called on a thread before each request, so it should cache its result."""
     allow_plaintext_sign_in: bool
     """Sends credentials to other machines even without TLS."""

@@ -10,6 +10,7 @@ from datetime import datetime
 from typing import Any
 
 from . import _proto as pb
+from ._checks import check_name
 from ._hashes import crc32c
 from ._messages import Published
 from ._times import Seconds, duration, seconds, timestamp
@@ -41,8 +42,8 @@ class Outgoing:
         if not isinstance(topic, str):
             raise TypeError(f"topic must be a string, but is {topic!r}")
         self.topic = topic
-        self.key = None if key is None else _to_bytes(key)
-        body = _to_bytes(payload)
+        self.key = None if key is None else _to_bytes("key", key)
+        body = _to_bytes("payload", payload)
         all_headers = _headers(headers, ttl, priority)
         self.expires = "mq.ttl" in all_headers or "mq.expires" in all_headers
         self.size = len(body) + len(self.key or b"")
@@ -64,7 +65,7 @@ class Outgoing:
             return
         if delay is not None and deliver_at is not None:
             raise ValueError("give either delay or deliver_at")
-        if deduplication_id == "":
+        if deduplication_id is not None and not check_name("deduplication_id", deduplication_id):
             raise ValueError("deduplication_id must not be empty")
         self.record = b""
         self.request = pb.PublishRequest(
@@ -86,19 +87,22 @@ def encode_batch(messages: Sequence[Outgoing]) -> pb.RecordBatch:
 
 
 def _headers(given: Mapping[str, str] | None, ttl: Seconds | None, priority: int | None) -> dict[str, str]:
-    headers = dict(given) if given else {}
+    try:
+        headers = dict(given) if given else {}
+    except (TypeError, ValueError):
+        raise TypeError(f"headers must be a dict of strings, but has the type {type(given).__name__}") from None
     if ttl is not None:
         if not ttl:
             raise ValueError("ttl must be positive")
         headers["mq.ttl"] = str(math.ceil(seconds("ttl", ttl) * 1000))
     if priority is not None:
-        if priority not in range(10):
+        if isinstance(priority, bool) or priority not in range(10):
             raise ValueError(f"priority must be from 0 to 9, but is {priority!r}")
         headers["mq.priority"] = str(int(priority))
     return headers
 
 
-def _to_bytes(value: Payload) -> bytes:
+def _to_bytes(name: str, value: Payload) -> bytes:
     if isinstance(value, (bytes, bytearray, memoryview)):
         return bytes(value)
     if isinstance(value, str):
@@ -106,7 +110,7 @@ def _to_bytes(value: Payload) -> bytes:
     if isinstance(value, (Mapping, list)):
         plain = value if isinstance(value, list) else dict(value)
         return json.dumps(plain, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode()
-    raise TypeError(f"expected bytes, a string, a dict or a list, but got {type(value).__name__}")
+    raise TypeError(f"{name} must be bytes, a string, a dict or a list, but has the type {type(value).__name__}")
 
 
 def _field(tag: int, content: bytes) -> bytes:

@@ -1,21 +1,28 @@
 """The buffer of unconfirmed messages, with back-pressure and flushing."""
 
 import asyncio
+import atexit
 import concurrent.futures
 import threading
 from collections import deque
+from contextlib import suppress
 from dataclasses import dataclass
 from time import monotonic
+from weakref import WeakSet
 
 from ._batcher import TopicBatcher
 from ._connection import Connection
-from ._errors import closed
+from ._errors import MqError, closed
+from ._home_loop import HomeLoop
+from ._loop_thread import shared_loop_thread
 from ._messages import Published
 from ._outgoing import Outgoing
 from ._retry import log
 
 # Roughly the memory of a message's objects and future, so that the limit also bounds tiny messages.
 _OVERHEAD_BYTES = 1024
+
+_Outcome = Published | Exception
 
 
 @dataclass(eq=False)
@@ -26,26 +33,29 @@ class _Flush:
 
 
 class Publisher:
-    """Confined to the event loop, except for `submit`: a thread switch for each message would limit the rate."""
+    """Confined to the home loop, except for `submit`: a thread switch for each message would limit the rate."""
 
-    def __init__(self, connection: Connection, buffer_bytes: int) -> None:
+    def __init__(self, connection: Connection, home: HomeLoop, buffer_bytes: int) -> None:
         if buffer_bytes < 1:
             raise ValueError(f"buffer_bytes must be positive, but is {buffer_bytes}")
         self._connection = connection
+        self._home = home
         self._buffer_bytes = buffer_bytes
         self._topics: dict[str, TopicBatcher] = {}
         self._flushes: list[_Flush] = []
         self._room = asyncio.Event()
         self._failure: Exception | None = None
         self._inbox: deque[Outgoing] = deque()
+        self._for_other_loops: dict[asyncio.AbstractEventLoop, list[tuple[Outgoing, _Outcome]]] = {}
         self._distributed = self._finished = self._finished_bytes = self._submitted_bytes = 0
         self._next_round, self._scheduled_round = 1, 0  # Of `_distribute`, which is scheduled once for many messages.
         self._closed = False
         # The loop must never take this lock: a signal handler that waits for the loop may have interrupted its holder.
         self._submitted_bytes_lock = threading.RLock()
+        _publishers.add(self)
 
     def submit(
-        self, loop: asyncio.AbstractEventLoop, message: Outgoing,
+        self, message: Outgoing,
         future: asyncio.Future[Published] | concurrent.futures.Future[Published], *, enqueued: bool,
     ) -> None:
         """Accepts a message even if the buffer is full, so that messages keep the order of the calls."""
@@ -53,6 +63,7 @@ class Publisher:
         message.deadline = monotonic() + self._connection.timeout
         if self._closed:
             raise closed()
+        loop = self._home.get()
         with self._submitted_bytes_lock:
             self._submitted_bytes += message.size + _OVERHEAD_BYTES
             self._inbox.append(message)
@@ -97,7 +108,7 @@ class Publisher:
                 self._topics[message.topic] = TopicBatcher(self._connection, message.topic, self._finish)
             self._topics[message.topic].add(message)
 
-    def _finish(self, message: Outgoing, outcome: Published | Exception) -> None:
+    def _finish(self, message: Outgoing, outcome: _Outcome) -> None:
         self._finished += 1
         self._finished_bytes += message.size + _OVERHEAD_BYTES
         self._room.set()
@@ -106,14 +117,41 @@ class Publisher:
                 flush.remaining -= 1
                 if not flush.remaining:
                     flush.done.set()
+        if message.enqueued and not self._failure and isinstance(outcome, Exception):
+            log.warning("An enqueued message for '%s' has failed: %s", message.topic, outcome)
+            self._failure = outcome
+        if isinstance(message.future, asyncio.Future) and message.future.get_loop() is not asyncio.get_running_loop():
+            if not self._for_other_loops:
+                asyncio.get_running_loop().call_soon(self._notify_other_loops)
+            self._for_other_loops.setdefault(message.future.get_loop(), []).append((message, outcome))
+        else:
+            _complete((message, outcome))
+
+    def _notify_other_loops(self) -> None:
+        while self._for_other_loops:
+            loop, outcomes = self._for_other_loops.popitem()
+            with suppress(RuntimeError):  # The loop is closed, so nothing awaits its futures.
+                loop.call_soon_threadsafe(_complete, *outcomes)
+
+
+def _complete(*outcomes: tuple[Outgoing, _Outcome]) -> None:
+    for message, outcome in outcomes:
         try:
             if isinstance(outcome, Published):
                 message.future.set_result(outcome)
-                return
-            if message.enqueued and not self._failure:
-                log.warning("An enqueued message for '%s' has failed: %s", message.topic, outcome)
-                self._failure = outcome
-            message.future.set_exception(outcome)
-            message.future.exception()  # `flush` reports it, so asyncio need not log it for each ignored future.
+            else:
+                message.future.set_exception(outcome)
+                message.future.exception()  # `flush` reports it, so asyncio need not log it for each ignored future.
         except (asyncio.InvalidStateError, concurrent.futures.InvalidStateError):
             pass  # The caller has cancelled the future, which does not withdraw the message.
+
+
+_publishers: WeakSet[Publisher] = WeakSet()
+
+
+@atexit.register
+def _flush_at_exit() -> None:
+    for publisher in list(_publishers):
+        if publisher._home.is_in_background():
+            with suppress(MqError):  # The publisher has logged it.
+                shared_loop_thread().wait(publisher.flush)

@@ -6,14 +6,17 @@ from datetime import datetime, timedelta
 from google.protobuf.duration_pb2 import Duration
 from google.protobuf.timestamp_pb2 import Timestamp
 
+from ._checks import check_number
+
 Seconds = float | timedelta
 
 
 def seconds(name: str, value: Seconds) -> float:
     number = value.total_seconds() if isinstance(value, timedelta) else value
+    check_number(name, number, "a number of seconds or a timedelta")
     if not 0 <= number < math.inf:
         raise ValueError(f"{name} must be finite and not negative, but is {value!r}")
-    return number
+    return float(number)
 
 
 def duration(name: str, value: Seconds | None) -> dict[str, int] | None:
@@ -21,6 +24,8 @@ def duration(name: str, value: Seconds | None) -> dict[str, int] | None:
 
 
 def timestamp(value: datetime | None) -> dict[str, int] | None:
+    if value is not None and not hasattr(value, "timestamp"):
+        raise TypeError(f"a point in time must be a datetime, but is {value!r}")
     return None if value is None else _fields(value.timestamp())
 
 

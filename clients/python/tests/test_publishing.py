@@ -48,10 +48,10 @@ class FakeConnection:
 
 
 class PublishingTest(unittest.IsolatedAsyncioTestCase):
-    def setUp(self) -> None:
+    async def asyncSetUp(self) -> None:
         self.server = FakeConnection()
         with patch("mq_client._async_client.Connection", return_value=self.server):
-            self.client = AsyncClient(buffer_bytes=100_000)
+            self.client = await AsyncClient(buffer_bytes=100_000).__aenter__()
 
     async def test_enqueue_batches_and_waits_when_the_buffer_is_full(self) -> None:
         for number in range(20):
