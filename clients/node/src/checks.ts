@@ -35,6 +35,28 @@ export function checkChoice<T>(name: string, value: T, choices: readonly T[]): T
   return value;
 }
 
+/** Also accepts 1, and values from the environment whose truth is what they say. That of 'false' and '0' is not. */
+export function checkFlag<T>(name: string, value: T): T {
+  if (value && !/^(1|true|yes|on)$/i.test(String(value))) {
+    throw new TypeError(`${name} must be true or false, but is ${inspect(value)}`);
+  }
+  return value;
+}
+
+/** Also accepts a number's text, as from the environment. */
+export function checkNumber(name: string, value: unknown): number {
+  const number = (typeof value === 'string' && value.trim()) || typeof value === 'bigint' ? Number(value) : value;
+  if (typeof number !== 'number' || Number.isNaN(number)) throw new TypeError(`${name} must be a number, but is ${inspect(value)}`);
+  return number;
+}
+
+/** Destructuring would find no options in a number, a Map or a promise. `false` results from `condition && options`. */
+export function checkOptions<T>(name: string, value: T): T {
+  const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (type === 'Object' || type === 'Module' || value === false) return value;
+  throw new TypeError(`${name} must be a plain object, but has the type ${type}`);
+}
+
 /** Takes what remains after the known options are destructured, so that a misspelled option is not ignored. */
 export function checkNoOthers(others: Record<string, never>): void {
   for (const name in others) throw new TypeError(`unknown option '${name}'`);

@@ -1,4 +1,4 @@
-import { checkChoice, checkInteger, checkName } from './checks';
+import { checkChoice, checkFlag, checkInteger, checkName, checkOptions } from './checks';
 import { Connection } from './connection';
 import { Consumer } from './consumer';
 import type { Handler, Payload, Published } from './messages';
@@ -17,7 +17,7 @@ export class Client {
   readonly #consumers = new Set<Consumer>();
 
   constructor(addresses: string | readonly string[] = 'localhost:50051', options: ClientOptions = {}) {
-    const { bufferBytes = 16 * 1024 * 1024, ...connectionOptions } = options;
+    const { bufferBytes = 16 * 1024 * 1024, ...connectionOptions } = checkOptions('options', options);
     this.#connection = new Connection(addresses, connectionOptions);
     this.#publisher = new Publisher(this.#connection, checkInteger('bufferBytes', bufferBytes, 1));
   }
@@ -39,6 +39,7 @@ export class Client {
 
   /** Starts a worker in a queue group. It acks a job if the handler returns, and nacks it if the handler throws. */
   worker<Data = unknown>(topic: string, group: string, handler: Handler<Data>, options: WorkerOptions = {}): Worker {
+    checkFlag('priorityOrder', checkOptions('options', options).priorityOrder);
     const worker = new Worker(this.#connection, topic, group, handler as Handler, options);
     this.#workers.add(worker);
     void worker.ended.then(() => this.#workers.delete(worker));
@@ -47,6 +48,7 @@ export class Client {
 
   /** Creates a member of a log group, whose members share the topic's partitions and read each in order. */
   consumer<Data = unknown>(topic: string, group: string, options: ConsumerOptions = {}): Consumer<Data> {
+    checkFlag('autoCommit', checkOptions('options', options).autoCommit);
     const consumer = new Consumer<Data>(this.#connection, topic, group, options, () => {
       this.#consumers.delete(consumer);
     });
@@ -61,7 +63,7 @@ export class Client {
 
   /** Creates a group that starts at the topic's oldest message, or adds the topic and settings to the group. */
   async createGroup(topic: string, group: string, options: GroupSettings & { mode?: 'queue' | 'log' } = {}): Promise<void> {
-    const { mode = 'queue', ...settings } = options;
+    const { mode = 'queue', ...settings } = checkOptions('options', options);
     const ackMode = checkChoice('mode', mode, ['queue', 'log']) === 'log' ? 'LOG' : 'QUEUE';
     await this.#connection.call(pb.service.AlterConsumerGroup, {
       consumerGroup: checkName('group', group),
@@ -72,19 +74,19 @@ export class Client {
 
   /** Changes the given settings, and keeps the others. */
   async alterGroup(group: string, settings: GroupSettings): Promise<void> {
-    const request = { consumerGroup: group, settings: groupSettings(settings) };
+    const request = { consumerGroup: checkName('group', group), settings: groupSettings(settings) };
     await this.#connection.call(pb.service.AlterConsumerGroup, request);
   }
 
   /** Stops deliveries for `period` milliseconds, or until `resumeGroup`. Workers finish the jobs that they hold. */
   async pauseGroup(group: string, period?: number): Promise<void> {
-    const request = { consumerGroup: group, duration: pb.fromMillis('period', period) };
+    const request = { consumerGroup: checkName('group', group), duration: pb.fromMillis('period', period) };
     await this.#connection.call(pb.service.PauseConsumerGroup, request);
   }
 
   /** Ends a pause. Also succeeds if the group is not paused. */
   async resumeGroup(group: string): Promise<void> {
-    await this.#connection.call(pb.service.ResumeConsumerGroup, { consumerGroup: group });
+    await this.#connection.call(pb.service.ResumeConsumerGroup, { consumerGroup: checkName('group', group) });
   }
 
   /** Drains the workers, closes the consumers, flushes and disconnects. Rejects if `flush` would. */

@@ -1,4 +1,4 @@
-import type { Client as Channel } from '@grpc/grpc-js';
+import type { Channel } from './channel';
 import { checkInteger, TIMER_MILLIS_MAX } from './checks';
 import { Credentials } from './credentials';
 import { type MqError, UnavailableError } from './errors';
@@ -29,6 +29,7 @@ export class Connection {
     const parsed = parseAddresses(addresses);
     checkInteger('keepalive', keepalive, KEEPALIVE_MILLIS_MIN, TIMER_MILLIS_MAX);
     this.timeout = checkInteger('timeout', timeout, 1, TIMER_MILLIS_MAX);
+    if (typeof logger?.warn !== 'function') throw new TypeError('logger must have a method warn');
     this.logger = logger;
     this.#credentials = new Credentials(parsed, credentials);
     this.#nodes = new Nodes(parsed, this.#credentials.tls, keepalive);

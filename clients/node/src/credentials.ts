@@ -1,5 +1,5 @@
 import { type ChannelCredentials, credentials, Metadata } from '@grpc/grpc-js';
-import { checkNoOthers } from './checks';
+import { checkFlag, checkNoOthers, checkOptions } from './checks';
 import type { ClientOptions, TlsOptions } from './options';
 import { TIMED_OUT, within } from './promises';
 import { unavailable } from './status';
@@ -20,12 +20,13 @@ export class Credentials {
     if ((user === undefined) !== (password === undefined) || (user !== undefined && token !== undefined)) {
       throw new TypeError('give either a user and a password, or a token');
     }
+    checkFlag('allowPlaintextSignIn', allowPlaintextSignIn);
     const maySignIn = tls || allowPlaintextSignIn || addresses.every((address) => LOOPBACK.test(address));
     if ((user ?? token) !== undefined && !maySignIn) {
       throw new TypeError('passwords and tokens are not sent to another machine in plain text; set tls');
     }
-    if (tls) this.tls = channelCredentials(tls === true ? {} : tls);
-    if (user !== undefined) this.#header = `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
+    if (tls) this.tls = channelCredentials(Number(tls) === 1 ? {} : checkOptions('tls', tls as TlsOptions));
+    if ((user ?? password ?? null) !== null) this.#header = `Basic ${Buffer.from(`${text('user', user)}:${text('password', password)}`).toString('base64')}`;
     if (typeof token === 'function') this.#provider = token;
     else if (token !== undefined) this.#header = bearer(token);
   }
@@ -52,8 +53,16 @@ function channelCredentials({ ca, cert, key, ...others }: TlsOptions): ChannelCr
 
 function pem(name: string, content: Buffer | string | undefined): Buffer | null {
   if (content === undefined) return null;
-  if (!content.includes('-----BEGIN')) throw new TypeError(`tls.${name} must be the content of a PEM file`);
+  if (Array.isArray(content) || !String(content).includes('-----BEGIN')) {
+    throw new TypeError(`tls.${name} must be the content of a PEM file`);
+  }
   return Buffer.from(content);
+}
+
+/** The error leaves out the value, which may be a secret. */
+function text(name: string, value: unknown): string {
+  if (typeof value === 'string' || typeof value === 'number' || Buffer.isBuffer(value)) return String(value);
+  throw new TypeError(`${name} must be a string`);
 }
 
 function bearer(token: unknown): string {

@@ -39,3 +39,10 @@ export class LimitError extends MqError {}
 
 /** No node completed the request in time. */
 export class UnavailableError extends MqError {}
+
+// A minifier renames classes, but not keys.
+const TYPES = {
+  MqError, InvalidArgumentError, NotFoundError, ConflictError, AuthenticationError, PermissionDeniedError, LimitError,
+  UnavailableError,
+};
+for (const [value, type] of Object.entries(TYPES)) Object.defineProperty(type, 'name', { value });

@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { type ChannelCredentials, Client as Channel, connectivityState, credentials } from '@grpc/grpc-js';
+import type { ChannelCredentials } from '@grpc/grpc-js';
+import { Channel } from './channel';
 import { closed, unavailable } from './status';
 
 /** The preferred node has this long to connect before the others are tried too, as in RFC 8305. */
@@ -8,11 +7,9 @@ const HEAD_START_MILLIS = 250;
 /** After this time, the caller gets an error to report. The channels keep connecting. */
 const CONNECT_MILLIS = 1000;
 
-const { version } = JSON.parse(readFileSync(join(__dirname, '../package.json'), 'utf8')) as { version: string };
-
 export function parseAddresses(addresses: string | readonly string[]): string[] {
-  const parsed = Array.from(typeof addresses === 'string' ? addresses.split(',') : addresses, (each) => each.trim());
-  if (parsed.length === 0 || !parsed.every((address) => /^[^/\s]+:\d+$/.test(address))) {
+  const parsed = Array.from(typeof addresses === 'string' ? addresses.split(',') : (addresses ?? []), (each) => String(each).trim());
+  if (parsed.length === 0 || !parsed.every((address) => Number(/^[^/\s]+:(\d+)$/.exec(address)?.[1]) < 65_536)) {
     throw new TypeError(`expected one or more addresses of the form host:port, but got '${String(addresses)}'`);
   }
   return parsed;
@@ -42,6 +39,7 @@ export class Nodes {
       (await this.#connect([this.#channels[0]], HEAD_START_MILLIS)) ??
       (await this.#connect(this.#channels, CONNECT_MILLIS));
     if (ready) return ready;
+    if (this.#closed) throw closed();
     this.#reopenIfStuck();
     return this.#probe(this.#channels[0]);
   }
@@ -57,7 +55,7 @@ export class Nodes {
   }
 
   #openAll(): [Channel, ...Channel[]] {
-    return this.addresses.map((address) => open(address, this.tls, this.keepalive)) as [Channel, ...Channel[]];
+    return this.addresses.map((address) => new Channel(address, this.tls, this.keepalive)) as [Channel, ...Channel[]];
   }
 
   /** grpc-js never gives up an attempt to connect, and TCP's retransmissions can be a minute apart. */
@@ -75,7 +73,7 @@ export class Nodes {
 
   #preferReady(channels: Channel[]): Channel | undefined {
     if (this.#closed) throw closed();
-    const ready = channels.find((each) => each.getChannel().getConnectivityState(false) === connectivityState.READY);
+    const ready = channels.find((each) => each.isReady());
     if (!ready) return undefined;
     this.#rotate(this.#channels.indexOf(ready));
     this.#failingSince = undefined;
@@ -98,24 +96,4 @@ export class Nodes {
       });
     });
   }
-}
-
-function open(address: string, tls: ChannelCredentials | undefined, keepalive: number): Channel {
-  return new Channel(address, tls ?? credentials.createInsecure(), {
-    'grpc.primary_user_agent': `mq-node/${version}`,
-    'grpc.max_receive_message_length': -1,
-    'grpc.enable_retries': 0,
-    'grpc.enable_channelz': 0,
-    'grpc.use_local_subchannel_pool': 1,
-    'grpc.service_config_disable_resolution': 1,
-    // With the default of 64 KiB, a large message would take hundreds of round trips.
-    'grpc-node.flow_control_window': 1024 * 1024,
-    // By default, gRPC waits up to two minutes between attempts, and 30 s between DNS queries.
-    'grpc.initial_reconnect_backoff_ms': 100,
-    'grpc.max_reconnect_backoff_ms': 500,
-    'grpc.dns_min_time_between_resolutions_ms': 1000,
-    'grpc.keepalive_time_ms': keepalive,
-    'grpc.keepalive_timeout_ms': keepalive,
-    'grpc.keepalive_permit_without_calls': 1,
-  });
 }

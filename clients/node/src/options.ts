@@ -32,7 +32,8 @@ export interface ClientOptions {
 export interface PublishOptions {
   /** Messages with the same key are stored and processed in order. */
   key?: Uint8Array | string;
-  headers?: Readonly<Record<string, string>>;
+  /** An object, a `Map` or `Headers`. */
+  headers?: Readonly<Record<string, string>> | Iterable<readonly [string, string]>;
   /** In milliseconds. */
   delay?: number;
   deliverAt?: Date;

@@ -1,6 +1,8 @@
 // Validates and encodes messages and batches. See docs/reference/batches.md.
-import { checkInteger, checkName, checkNoOthers, millisOf } from './checks';
+import { types } from 'node:util';
+import { checkInteger, checkName, checkNoOthers, checkNumber, checkOptions, millisOf } from './checks';
 import { crc32c } from './hashes';
+import { toJson } from './json';
 import type { Payload, Published } from './messages';
 import type { PublishOptions } from './options';
 import { Deferred } from './promises';
@@ -33,14 +35,15 @@ export class Outgoing {
   constructor(
     readonly topic: string,
     payload: Payload,
-    { key, headers, delay, deliverAt, ttl, priority, deduplicationId, ...others }: PublishOptions = {},
+    options: PublishOptions = {},
   ) {
+    const { key, headers, delay, deliverAt, ttl, priority, deduplicationId, ...others } = checkOptions('options', options);
     checkName('topic', topic);
     checkNoOthers(others);
     this.payload = toBytes('payload', payload);
     this.key = key === undefined ? undefined : toBytes('key', key);
-    this.headers = { ...headers };
-    if (ttl !== undefined) this.headers['mq.ttl'] = String(checkInteger('ttl', Math.ceil(ttl), 1));
+    this.headers = toHeaders(headers);
+    if (ttl !== undefined) this.headers['mq.ttl'] = String(checkInteger('ttl', Math.ceil(checkNumber('ttl', ttl)), 1));
     if (priority !== undefined) this.headers['mq.priority'] = String(checkInteger('priority', priority, 0, 9));
     this.size = this.payload.length + (this.key?.length ?? 0);
     const entries = Object.entries(this.headers);
@@ -80,13 +83,22 @@ export function encodeBatch(messages: Outgoing[]): Batch {
   };
 }
 
+function toHeaders(headers: PublishOptions['headers']): Record<string, string> {
+  if (!headers) return {};
+  if (typeof headers !== 'object' || !(Symbol.iterator in headers)) return { ...checkOptions('headers', headers) };
+  const pairs = Array.from(headers);
+  if (!pairs.every((pair) => Array.isArray(pair) && typeof pair[0] === 'string')) {
+    throw new TypeError('headers must consist of pairs of strings');
+  }
+  const byName = Object.fromEntries(pairs);
+  if (Object.keys(byName).length < pairs.length) throw new TypeError('headers must not repeat a name');
+  return byName;
+}
+
 function toBytes(name: string, value: unknown): Buffer {
   if (typeof value === 'string' || value instanceof Uint8Array) return Buffer.from(value);
-  if (value instanceof ArrayBuffer) return Buffer.from(value.slice(0));
+  if (types.isAnyArrayBuffer(value)) return Buffer.from(new Uint8Array(value));
   if (ArrayBuffer.isView(value)) return Buffer.from(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
-  if (value instanceof Promise || value instanceof Map || value instanceof Set || value instanceof Blob) {
-    throw new TypeError(`${name} is a ${value.constructor.name}, whose JSON would be empty`);
-  }
-  if (typeof value === 'object' && value !== null) return Buffer.from(JSON.stringify(value));
+  if (typeof value === 'object' && value !== null) return Buffer.from(toJson(name, value));
   throw new TypeError(`${name} must be bytes, a string or an object, but is ${value === null ? 'null' : typeof value}`);
 }

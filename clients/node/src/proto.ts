@@ -1,6 +1,6 @@
 // The API definition, and conversions of its times.
-import { join } from 'node:path';
-import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
+import { fromJSON, type MessageTypeDefinition } from '@grpc/proto-loader';
+import { schema } from '../target/api';
 import type { Duration, Duration__Output } from '../target/google/protobuf/Duration';
 import type { MessageQueueServiceDefinition } from '../target/mq/MessageQueueService';
 import type { Records } from '../target/mq/Records';
@@ -26,8 +26,7 @@ export type { SettleResult__Output as SettleResult } from '../target/mq/SettleRe
 export type { Settlement } from '../target/mq/Settlement';
 export type { SubscribeRequest } from '../target/mq/SubscribeRequest';
 
-const files = ['mq.proto', 'status.proto'].map((name) => join(__dirname, name));
-const definitions: Record<string, unknown> = loadSync(files, { enums: String, defaults: true });
+const definitions: Record<string, unknown> = fromJSON(schema, { enums: String, defaults: true });
 
 export const service = definitions['mq.MessageQueueService'] as MessageQueueServiceDefinition;
 export const records = definitions['mq.Records'] as MessageTypeDefinition<Records, object>;

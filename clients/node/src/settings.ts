@@ -1,10 +1,10 @@
 // Converts the settings of topics and groups. The server checks their ranges.
-import { checkChoice, checkInteger, checkNoOthers } from './checks';
+import { checkChoice, checkFlag, checkInteger, checkName, checkNoOthers, checkNumber, checkOptions } from './checks';
 import type { GroupSettings, TopicSettings } from './options';
 import * as pb from './proto';
 
 export function topicRequest(name: string, settings: TopicSettings): pb.CreateTopicRequest {
-  const { retention, ttl, deduplicationWindow, ...plain } = settings;
+  const { retention, ttl, deduplicationWindow, ...plain } = checkOptions('settings', settings);
   const { partitions, retentionBytes, messageBytesMax, keepUnsettled, deleteSettled, ...others } = plain;
   checkNoOthers(others);
   const config = {
@@ -13,10 +13,10 @@ export function topicRequest(name: string, settings: TopicSettings): pb.CreateTo
     deduplicationWindow: pb.fromMillis('deduplicationWindow', deduplicationWindow),
     retentionBytes: integer('retentionBytes', retentionBytes, Number.MAX_SAFE_INTEGER),
     messageBytesMax: integer('messageBytesMax', messageBytesMax),
-    keepUnsettled,
-    deleteSettled,
+    keepUnsettled: checkFlag('keepUnsettled', keepUnsettled),
+    deleteSettled: checkFlag('deleteSettled', deleteSettled),
   };
-  return { name, partitions: integer('partitions', partitions), config };
+  return { name: checkName('name', name), partitions: integer('partitions', partitions), config };
 }
 
 /** `mode` and a worker's `prefetchMax` replace these fields. */
@@ -24,6 +24,7 @@ const REPLACED = ['ackMode', 'prefetch'];
 
 /** Converts each setting according to the type of its field in the API definition. */
 export function groupSettings(settings: GroupSettings): pb.GroupSettings {
+  checkOptions('settings', settings);
   if (settings.concurrencyLimit !== undefined) checkInteger('concurrencyLimit', settings.concurrencyLimit, 0, 1e6);
   const fields = pb.groupSettingsType.field.filter(({ name }) => !REPLACED.includes(name));
   for (const name of Object.keys(settings)) {
@@ -37,6 +38,9 @@ function toField({ name, type, typeName }: pb.FieldType, value: unknown): unknow
   if (typeName.endsWith('protobuf.Duration')) return pb.fromMillis(name, value as number);
   if (type === 'TYPE_INT32') return integer(name, value as number);
   if (type === 'TYPE_INT64') return integer(name, value as number, Number.MAX_SAFE_INTEGER);
+  if (type === 'TYPE_BOOL') return checkFlag(name, value);
+  if (type === 'TYPE_DOUBLE' && value !== null) return checkNumber(name, value);
+  if (type === 'TYPE_STRING' && typeof (value ?? '') !== 'string') throw new TypeError(`${name} must be a string`);
   // The first constant of an enum stands for "not set".
   const constants = pb.groupSettingsType.enumType.find((each) => each.name === typeName.split('.').at(-1))?.value.slice(1);
   return constants ? checkChoice(name, value, constants.map((each) => each.name)) : value;

@@ -1,0 +1,27 @@
+// Loads the compiled library, also inside an ES module that a bundler has made.
+'use strict';
+
+// grpc-js requires Node's modules while it loads. In an ES module, esbuild forwards that to a global `require`.
+const lendsRequire = !canRequireBuiltins();
+if (lendsRequire) {
+  if (!process.getBuiltinModule) {
+    throw new Error('mq-client in an ES module bundle needs Node 20.16, 22.3 or newer; bundle as CommonJS instead');
+  }
+  Reflect.set(globalThis, 'require', process.getBuiltinModule);
+}
+try {
+  module.exports = require('./dist/index.js');
+} catch (cause) {
+  if (!/(find module|require of) ['"]\.\/dist\/index\.js/.test(String(cause))) throw cause;
+  throw new Error('mq-client was not built; let npm run its prepare script, or install the tarball', { cause });
+} finally {
+  if (lendsRequire) Reflect.deleteProperty(globalThis, 'require');
+}
+
+function canRequireBuiltins() {
+  try {
+    return Boolean(require('node:os'));
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,50 @@
+import { types } from 'node:util';
+
+/** Like `JSON.stringify`, but refuses what that would turn into `{}` or `null`. */
+export function toJson(name: string, value: object): string {
+  // This also refuses cycles. A replacer function would make it several times slower.
+  const json = JSON.stringify(value) as string | undefined;
+  const loss = json === undefined ? ' has no value' : findLoss(value, '');
+  if (loss) throw new TypeError(`${name}${loss}, which JSON cannot represent; convert it to plain data`);
+  return json as string;
+}
+
+/** Describes the first value that would be lost, as in `.user.tags has the type Set`. */
+function findLoss(given: unknown, key: string | number): string | undefined {
+  let value = given;
+  if (isObject(given) && typeof given.toJSON === 'function') {
+    if (types.isDate(given)) return Number.isNaN(given.getTime()) ? ' is an invalid Date' : undefined;
+    if (Buffer.isBuffer(given)) return undefined;
+    value = (given as { toJSON(key: string): unknown }).toJSON(String(key));
+  }
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : ` is ${value}`;
+  // A function in an object is a method, and no part of its data.
+  if (typeof value === 'symbol' || (typeof value === 'function' && typeof key === 'number')) return ` is a ${typeof value}`;
+  if (!isObject(value)) return undefined;
+  const isArray = Array.isArray(value);
+  if (!isArray && hidesContent(value)) return ` has the type ${value.constructor?.name || tagOf(value)}`;
+  for (const inner of Array.isArray(value) ? value.keys() : Object.keys(value)) {
+    const loss = findLoss(value[inner], inner);
+    if (loss) return (isArray ? `[${inner}]` : `.${inner}`) + loss;
+  }
+  return undefined;
+}
+
+function hidesContent(value: Record<string, unknown>): boolean {
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  // Jest's objects have the Object.prototype of another realm.
+  if (prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null) return false;
+  if (value instanceof Error || types.isNativeError(value)) return !Object.keys(value).includes('message');
+  if (types.isMap(value) || types.isSet(value) || typeof value.then === 'function' || typeof value.pipe === 'function') return true;
+  if (Object.keys(value).length > 0 || types.isBoxedPrimitive(value) || types.isTypedArray(value)) return false;
+  const hasGetters = Object.values(Object.getOwnPropertyDescriptors(prototype)).some((property) => 'get' in property);
+  return hasGetters || Symbol.iterator in value || tagOf(value) !== 'Object';
+}
+
+function tagOf(value: object): string {
+  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null;
+}

@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { Readable } from 'node:stream';
+import test from 'node:test';
+import { runInNewContext } from 'node:vm';
+import { Client } from '../dist/index.js';
+import { Outgoing } from '../dist/outgoing.js';
+
+test('a payload whose JSON would lose data is refused, with the path', () => {
+  const objects = [
+    Object.assign(new Error('lost'), { code: 1 }), new FormData(), new Map([[1, 2]]), new Set([1]), new WeakMap(), /a/,
+    Promise.resolve(), new Blob(['a']), new URLSearchParams('a=1'), new Headers(), new Response('a'), Readable.from([]),
+    [1].values(), new Date(NaN), runInNewContext('new Map()'), { toJSON: () => new Set() },
+  ];
+  for (const value of objects) assert.throws(() => new Outgoing('t', value), /payload .*JSON cannot/);
+  for (const value of [...objects, NaN, Infinity, new ArrayBuffer(1), Symbol(), () => 1]) {
+    assert.throws(() => new Outgoing('t', { a: [value] }), /payload\.a\[0\] /);
+  }
+});
+
+test('a payload that JSON can represent is accepted', () => {
+  const values = [
+    {}, new Date(), new URL('mq:a'), Buffer.from('a'), new Uint8Array(1), new (class {})(), new (class { a = 1; })(), null,
+    undefined, Object.create(null), runInNewContext('({})'), Object.assign(new Error(), { toJSON: () => 'a' }), { method() {} },
+  ];
+  assert.equal(new Outgoing('t', values).payload.toString(), JSON.stringify(values));
+});
+
+test('headers may be a Map or Headers', () => {
+  for (const headers of [new Map([['a', '1']]), new Headers({ a: '1' })]) {
+    assert.deepEqual(new Outgoing('t', '', { headers }).headers, { a: '1' });
+  }
+});
+
+test('arguments that would be ignored or misread are refused', async () => {
+  /** @type {any[]} */
+  const options = [5, new Map(), { logger: {} }, { tls: 'ca.pem' }, { allowPlaintextSignIn: 'false' }, { user: 'a', password: {} }];
+  for (const each of options) assert.throws(() => new Client('localhost:1', each), /must/);
+
+  /** @type {any} */
+  const client = new Client('localhost:1');
+  await client.close();
+  const calls = [
+    () => client.publish('t', '', 5000),
+    () => client.publish('t', '', { headers: 'a' }),
+    () => client.publish('t', '', { headers: Promise.resolve({}) }),
+    () => client.publish('t', '', { headers: new Map([[{}, 'a']]) }),
+    () => client.publish('t', '', { ttl: new Date() }),
+    () => client.worker('t', 'g', () => {}, 10),
+    () => client.worker('t', 'g', () => {}, { priorityOrder: 'false' }),
+    () => client.consumer('t', 'g', { autoCommit: 'false' }),
+    () => client.createTopic('t', 4),
+    () => client.createTopic(undefined),
+    () => client.createTopic('t', { deleteSettled: 'false' }),
+    () => client.createGroup('t', 'g', new Map()),
+    () => client.alterGroup('g', { rateLimit: '' }),
+    () => client.alterGroup('g', { filter: {} }),
+    () => client.pauseGroup({}),
+    () => client.resumeGroup(),
+  ];
+  for (const call of calls) await assert.rejects(async () => call(), /(Type|Range)Error: .* must/, String(call));
+});

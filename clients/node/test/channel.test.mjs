@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createSecureServer } from 'node:http2';
+import { createServer } from 'node:net';
+import test from 'node:test';
+import { credentials } from '@grpc/grpc-js';
+import { Channel } from '../dist/channel.js';
+
+const PATIENT = { timeout: 120_000 };
+
+/**
+ * Makes a call to a server, and returns the channel and the call's error.
+ * @param {import('node:test').TestContext} context
+ * @param {import('node:net').Server} server
+ * @param {import('@grpc/grpc-js').ChannelCredentials | undefined} tls
+ */
+async function call(context, server, tls) {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const channel = new Channel(`127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (server.address()).port}`, tls, 5000);
+  context.after(() => {
+    channel.close();
+    server.close();
+  });
+  return { channel, error: new Promise((resolve) => channel.makeUnaryRequest('/a/b', () => Buffer.alloc(0), String, '', resolve)) };
+}
+
+/** Returns a key and its self-signed certificate. @param {string} address */
+function pemFor(address) {
+  const command = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=test -addext';
+  return execFileSync('openssl', [...command.split(' '), `subjectAltName=IP:${address}`], { stdio: 'pipe' });
+}
+
+for (const [name, tls] of Object.entries({ 'HTTP/2': undefined, TLS: credentials.createSsl() })) {
+  test(`closing ends a connection that is stuck in the ${name} handshake`, PATIENT, async (context) => {
+    const server = createServer();
+    const { channel } = await call(context, server, tls);
+    const [socket] = await once(server, 'connection');
+    context.after(() => socket.destroy());
+    await once(socket, 'data');
+    channel.close();
+    await new Promise((resolve) => socket.on('error', resolve).on('close', resolve));
+  });
+}
+
+test('TLS to an IP address sends no server name', PATIENT, async (context) => {
+  const pem = pemFor('127.0.0.1');
+  const server = createSecureServer({ key: pem, cert: pem }, (_, response) => response.end());
+  const { error } = await call(context, server, credentials.createSsl(pem));
+  const [socket] = await once(server, 'secureConnection');
+  assert.equal(socket.servername, false);
+  assert.doesNotMatch(String(await error), /UNAVAILABLE/);
+});
+
+test('TLS to an IP address verifies the address and the issuer', PATIENT, async (context) => {
+  const [right, other] = [pemFor('127.0.0.1'), pemFor('127.0.0.2')];
+  for (const { pem, expected } of [{ pem: other, expected: /altnames/ }, { pem: right, expected: /self.signed|signature/ }]) {
+    const { error } = await call(context, createSecureServer({ key: pem, cert: pem }), credentials.createSsl(other));
+    assert.match(String(await error), expected);
+  }
+});
