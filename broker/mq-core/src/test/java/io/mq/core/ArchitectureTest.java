@@ -14,10 +14,12 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.config.ConfigFile;
+import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.DamageReport;
 import io.mq.core.queue.context.DamagedRecords;
 import io.mq.core.queue.context.DeadLetter;
 import io.mq.core.queue.context.Intake;
+import io.mq.core.queue.context.KeyReader;
 import io.mq.core.queue.context.PartitionStalls;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StoredRecords;
@@ -218,7 +220,9 @@ class ArchitectureTest {
             DeadLetter.class,
             Dispatcher.class,
             Intake.class,
+            KeyBypasses.class,
             KeyOwners.class,
+            KeyReader.class,
             Member.class,
             PartitionStalls.class,
             Poll.class,

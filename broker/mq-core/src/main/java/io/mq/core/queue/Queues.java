@@ -86,7 +86,7 @@ public final class Queues {
         this.dispatchers = new Dispatchers(context, config);
         this.settler = new Settler(context);
         this.operations = new QueueOperations(context, dispatchers);
-        this.maintenance = new QueueMaintenance(context);
+        this.maintenance = new QueueMaintenance(context, dispatchers.bypasses());
     }
 
     public Dispatchers dispatchers() {

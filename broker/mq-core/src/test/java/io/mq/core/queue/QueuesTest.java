@@ -252,15 +252,15 @@ class QueuesTest extends QueueFixture {
 
     @Test
     @Tag("slow")
-    void blockedMessagesBehindParkedKeyAreBoundedAndPauseIsReported() {
+    void blockedMessagesBehindParkedKeyAreBoundedAndCounted() {
         configure("", 1, RetryPolicy.AfterLastAttempt.PARK_KEY);
         publish(15_000, i -> record(i == 5 ? "other" : "stuck", "m" + i));
         settle(receive(1), Action.NACK);
 
         assertThat(texts(receive(10))).containsExactly("m5");
-        await().untilAsserted(() ->
-                assertThat(statistics().pauses()).singleElement().asString().contains("are blocked by"));
-        assertThat(statistics().count(DeliveryState.BLOCKED)).isBetween(10_000L, 12_000L);
+        awaitCount(DeliveryState.BLOCKED, 14_998);
+        assertThat(statistics().pauses()).isEmpty();
+        assertThat(statistics().stateBytes()).isLessThan(1_000_000);
         assertThat(explain(3).behindOffset()).hasValue(0);
         assertThat(explain(14_999).behindOffset()).hasValue(0);
         queues().operations()

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.DeliveryState;
@@ -192,8 +193,8 @@ class StateMemoryTest extends QueueFixture {
     }
 
     @Test
-    void pauseCausedByLeasedHotKeyIsReported() throws IOException {
-        fixture.set("mq.queues.state-bytes-max", "40MiB").restart();
+    void pauseCausedByLeasedHotKeyIsReportedUntilTheUpgradeIsFinished() throws IOException {
+        fixture.set("mq.queues.state-bytes-max", "40MiB").restartAtLevel(FeatureLevels.RELEASE_0_5);
         publish(12_001, i -> record(i == 12_000 ? "other" : "hot", "m"));
         assertThat(receive(1)).hasSize(1);
 
@@ -201,7 +202,10 @@ class StateMemoryTest extends QueueFixture {
                 .untilAsserted(() -> assertThat(statistics().pauses())
                         .singleElement()
                         .asString()
-                        .contains("are blocked by earlier messages with the same key", "settle the leased messages"));
+                        .contains(
+                                "are blocked by earlier messages with the same key",
+                                "a finished upgrade",
+                                "settle the leased messages"));
         assertThat(statistics().pausedPartitions()).isOne();
         assertThat(explain(12_000).text()).contains(statistics().pauses().get(0));
         assertThat(fixture.broker().groups().describe(GROUP).problems())

@@ -74,7 +74,10 @@ public record QueueStatistics(
     public static Map<DeliveryState, Long> countsOf(QueueContext context, Backlog backlog) {
         return backlog.withLock(() -> {
             Map<DeliveryState, Long> counts = new EnumMap<>(DeliveryState.class);
-            counts.put(DeliveryState.READY, context.intake().unread(backlog.id(), backlog.countRead()));
+            long leftInLog = backlog.bypass()
+                    .countUnreadBelow(context.intake().bypassed(backlog).frontier());
+            counts.put(DeliveryState.BLOCKED, leftInLog);
+            counts.put(DeliveryState.READY, context.intake().unread(backlog.id(), backlog.countRead() + leftInLog));
             for (Status status : Status.values()) {
                 counts.merge(status.deliveryState(), backlog.countMessages(status), Long::sum);
             }

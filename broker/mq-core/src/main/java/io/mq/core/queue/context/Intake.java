@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,13 +32,14 @@ import java.util.function.IntFunction;
 
 /**
  * Reads ahead in a queue's log to find the messages that a {@link LeaseCommand} adds to the backlog. Reading stops when
- * too many messages are blocked, or when the {@link StateMemory} budget is used up.
+ * too many messages are blocked, or when the {@link StateMemory} budget is used up. A {@code KeyBypass} reads past
+ * blocked messages.
  *
  * <p>Thread-safe. {@link #read} blocks on the disk.
  */
 public final class Intake {
-    /** The number of blocked messages in a partition at which the queue stops reading ahead. */
-    static final int BLOCKED_MAX = 10_000;
+    /** The number of blocked messages in a partition at which the queue stops reading in order, if memory allows. */
+    private static final int BLOCKED_MAX = 10_000;
 
     /** The number of ready messages in a partition at which the queue stops looking for a match of a selector. */
     public static final int UNWANTED_MAX = 100_000;
@@ -61,6 +63,19 @@ public final class Intake {
     /** The queues in which a consumer on this node wants none of the messages read so far. */
     private final Set<QueueId> searching = ConcurrentHashMap.newKeySet();
 
+    private final Map<Backlog, Bypassed> bypassed = new ConcurrentHashMap<>();
+
+    /**
+     * How far this node has read past a queue's busy keys.
+     *
+     * @param seeks the {@link Backlog#seeks} for which this holds
+     * @param frontier the offset before which all unread messages are blocked
+     * @param isFull whether memory keeps the frontier from advancing
+     */
+    public record Bypassed(int seeks, long frontier, boolean isFull) {
+        public static final Bypassed NONE = new Bypassed(0, 0, false);
+    }
+
     public Intake(QueueHost host, StateView state, StoredRecords records, StateMemory memory) {
         this.host = host;
         this.state = state;
@@ -74,34 +89,76 @@ public final class Intake {
 
     /** Returns the number of messages that may be added to the backlog now. */
     public int capacity(QueueId queue, BacklogSummary summary) {
-        return capacity(summary, unread(queue, summary.next()));
+        return capacity(summary, unread(queue, summary.next()), blockedMax(summary));
     }
 
-    private int capacity(BacklogSummary whole, long available) {
+    private int capacity(BacklogSummary whole, long available, int blockedMax) {
         BacklogSummary summary = whole.withoutEarly();
         // All new messages may turn out to be blocked, so read fewer when close to that limit.
-        int countMax = summary.blocked() + ARRIVALS_MAX > BLOCKED_MAX ? QueueContext.MESSAGES_MAX : ARRIVALS_MAX;
+        int countMax = summary.blocked() + ARRIVALS_MAX > blockedMax ? QueueContext.MESSAGES_MAX : ARRIVALS_MAX;
         long capacity = Math.min(available, countMax);
-        return summary.blocked() >= BLOCKED_MAX ? 0 : (int) Math.min(capacity, memory.capacity(summary));
+        return summary.blocked() >= blockedMax ? 0 : (int) Math.min(capacity, memory.capacity(summary));
     }
 
     /** Like {@link #capacity}, for messages that possibly no consumer wants. They get only the memory for read-ahead. */
     public int searchCapacity(QueueId queue, BacklogSummary summary) {
-        return searchCapacity(summary, unread(queue, summary.next()));
+        return searchCapacity(summary, unread(queue, summary.next()), blockedMax(summary));
     }
 
-    private int searchCapacity(BacklogSummary summary, long available) {
-        int readyMax = memory.mayReadAhead() ? UNWANTED_MAX : StateMemory.OPEN_ASSURED;
-        int capacity = Math.min(capacity(summary, available), QueueContext.MESSAGES_MAX);
-        return Math.max(0, Math.min(capacity, readyMax - summary.withoutEarly().ready()));
+    private int searchCapacity(BacklogSummary summary, long available, int blockedMax) {
+        int capacity = Math.min(capacity(summary, available, blockedMax), QueueContext.MESSAGES_MAX);
+        return Math.max(
+                0, Math.min(capacity, unwantedMax() - summary.withoutEarly().ready()));
     }
 
-    /** Returns the number of urgent messages that may be admitted before the queue has read up to them. */
+    private int unwantedMax() {
+        return memory.mayReadAhead() ? UNWANTED_MAX : StateMemory.OPEN_ASSURED;
+    }
+
+    /** Returns the number of messages that may be admitted before the queue has read up to them. */
     public int earlyCapacity(BacklogSummary summary) {
         int room = EARLY_MAX - summary.early().ready() - summary.early().blocked();
         return memory.isShort() || !host.hasLevel(FeatureLevels.RELEASE_0_5)
                 ? 0
                 : Math.min(room, memory.mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED);
+    }
+
+    boolean canBypass() {
+        return host.hasLevel(FeatureLevels.RELEASE_0_6);
+    }
+
+    int blockedMax(BacklogSummary summary) {
+        long affordable = memory.blockedMax();
+        return affordable < BLOCKED_MAX && summary.blocked() > 0 && canBypass() ? (int) affordable : BLOCKED_MAX;
+    }
+
+    /** The threshold is half of the limit, because a key that drains quickly keeps its queue just below the limit. */
+    public boolean needsBypass(BacklogSummary summary) {
+        int blocked = summary.blocked() - summary.early().blocked();
+        return blocked > 0 && blocked >= blockedMax(summary) / 2 && canBypass();
+    }
+
+    /** Returns the number of messages that may pass busy keys now. None may while the workers have enough. */
+    public int bypassCapacity(QueueId queue, BacklogSummary summary) {
+        int readyMax = isSearching(queue) ? unwantedMax() : Math.min(unwantedMax(), QueueContext.MESSAGES_MAX);
+        return summary.ready() < readyMax ? earlyCapacity(summary) : 0;
+    }
+
+    /** Returns how many blocked messages a bypass may add. It leaves room for urgent messages with keys. */
+    public int roomForBlocked(BacklogSummary summary) {
+        int limit = (int) Math.min(BLOCKED_MAX, memory.blockedMax());
+        // Messages stop counting as early when the queue reads up to them, so the total needs a limit too.
+        int totalRoom = 2 * limit + QueueContext.MESSAGES_MAX - summary.blocked();
+        return Math.max(0, Math.min(limit * 4 / 5 - summary.early().blocked(), totalRoom));
+    }
+
+    public void setBypassed(Backlog backlog, Bypassed progress) {
+        bypassed.compute(backlog, (same, old) -> progress.equals(Bypassed.NONE) ? null : progress);
+    }
+
+    public Bypassed bypassed(Backlog backlog) {
+        Bypassed progress = bypassed.getOrDefault(backlog, Bypassed.NONE);
+        return progress.seeks == backlog.seeks() ? progress : Bypassed.NONE;
     }
 
     public void setSearching(QueueId queue, boolean isSearching) {
@@ -141,7 +198,8 @@ public final class Intake {
             long fromInclusive,
             long toExclusive,
             Function<Admission, CompletableFuture<R>> submit) {
-        int wanted = searchCapacity(summary, toExclusive - fromInclusive);
+        // No bypass covers these offsets, so they need room beyond what a busy key fills.
+        int wanted = searchCapacity(summary, toExclusive - fromInclusive, 2 * BLOCKED_MAX);
         return admit(summary, wanted, count -> read(topic, queue, fromInclusive, count, toExclusive), submit)
                 .orThrow();
     }

@@ -51,10 +51,11 @@ public final class PartitionStalls {
         if (unread == 0 || (summary.ready() > 0 && !context.intake().isSearching(backlog.id()))) {
             return Optional.empty();
         }
-        if (summary.withoutEarly().blocked() >= Intake.BLOCKED_MAX) {
-            return Optional.of(blocked(backlog, summary, unread));
+        Intake intake = context.intake();
+        if (summary.withoutEarly().blocked() >= intake.blockedMax(summary)) {
+            return whyNoBypass(context, backlog, summary);
         }
-        if (summary.ready() > 0 && context.intake().searchCapacity(backlog.id(), summary) == 0) {
+        if (summary.ready() > 0 && intake.searchCapacity(backlog.id(), summary) == 0) {
             return Optional.of(unwanted(summary, unread));
         }
         return context.memory().isShort() && context.intake().capacity(backlog.id(), summary) == 0
@@ -70,12 +71,31 @@ public final class PartitionStalls {
                 .formatted(summary.ready(), limit, unread);
     }
 
-    private static String blocked(Backlog backlog, BacklogSummary summary, long unread) {
+    private static Optional<String> whyNoBypass(QueueContext context, Backlog backlog, BacklogSummary summary) {
+        Intake intake = context.intake();
+        Intake.Bypassed bypassed = intake.bypassed(backlog);
+        long unread = intake.unread(backlog.id(), Math.max(summary.next(), bypassed.frontier()));
+        if (!intake.canBypass()) {
+            return Optional.of(blocked(backlog, summary, unread, "a finished upgrade"));
+        }
+        if (unread == 0) {
+            return Optional.empty();
+        }
+        if (bypassed.isFull() || context.memory().isShort()) {
+            return Optional.of(blocked(backlog, summary, unread, "a higher mq.queues.state-bytes-max"));
+        }
+        return summary.ready() > 0 && intake.bypassCapacity(backlog.id(), summary) <= 0
+                ? Optional.of(blocked(
+                        backlog, summary, unread, "a consumer for the %d ready messages".formatted(summary.ready())))
+                : Optional.empty();
+    }
+
+    private static String blocked(Backlog backlog, BacklogSummary summary, long unread, String need) {
         String advice = backlog.count(Status.PARKED) + backlog.count(Status.DELAYED) == 0
                 ? "settle the leased messages that block them, or spread the messages over more keys"
                 : "free, redrive or skip the parked and delayed messages";
-        return "%d messages are blocked by earlier messages with the same key, and reading stops at %d, so the next %d wait regardless of their keys; %s"
-                .formatted(summary.blocked(), Intake.BLOCKED_MAX, unread, advice);
+        return "%d messages are blocked by earlier messages with the same key, and reading past them needs %s, so the next %d wait regardless of their keys; %s"
+                .formatted(summary.blocked(), need, unread, advice);
     }
 
     public static String circuitOpen(Topic topic, QueueId queue) {

@@ -1,5 +1,6 @@
 package io.mq.core.queue.context;
 
+import io.mq.core.backlog.Backlog;
 import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
@@ -68,6 +69,19 @@ public record QueueContext(
 
     public Optional<GroupPause> findPause(String group) {
         return state.settings(group).limits().activePause(delivery.clock());
+    }
+
+    public Backlog.BacklogSummary summaryOf(Backlog backlog) {
+        return backlog.summary(now(), state.settings(backlog.id().group()).retries());
+    }
+
+    /** Returns false if a backlog has been deleted or replaced, or was never stored. */
+    public boolean isStored(Backlog backlog) {
+        QueueId queue = backlog.id();
+        return state.topic(queue.partition().topicId())
+                .flatMap(topic -> state.storedBacklog(
+                        queue.group(), topic, queue.partition().partition()))
+                .equals(Optional.of(backlog));
     }
 
     DownloadWaits downloads() {

@@ -79,6 +79,12 @@ public final class StateMemory {
 
     public static final int OPEN_ASSURED = 100;
 
+    /** A partition reads in order up to one blocked message per this many bytes of the limit, which is 2 % of it. */
+    private static final int LIMIT_BYTES_PER_BLOCKED = 4096;
+
+    /** The percentage of the limit in which one partition may remember the offsets that have passed busy keys. */
+    private static final int BYPASSED_PERCENT = 10;
+
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final String ADVICE = "settle, redrive or skip some messages";
 
@@ -180,6 +186,16 @@ public final class StateMemory {
     /** Returns whether queues may read messages that no worker has requested yet. */
     public boolean mayReadAhead() {
         return estimate.used() < percent(READ_AHEAD_PERCENT);
+    }
+
+    /** Returns how many blocked messages a partition can afford, so that they leave memory for other keys. */
+    long blockedMax() {
+        return Math.max(2, account.limit() / LIMIT_BYTES_PER_BLOCKED / (mayReadAhead() ? 1 : 10));
+    }
+
+    /** Returns whether a partition may read further past its busy keys. */
+    public boolean mayBypass(int busyKeys, long offsetBytes) {
+        return offsetBytes < percent(BYPASSED_PERCENT) && (busyKeys < OPEN_ASSURED || hasSpareRoomForKeys());
     }
 
     public boolean mayLease(BacklogSummary summary) {

@@ -15,6 +15,7 @@ import io.mq.core.message.GroupSettings;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.DamageReport;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.lease.LeasePlanner.Proposal;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +57,7 @@ public final class Dispatcher {
     private final QueueContext context;
     private final Throttles throttles;
     private final PrioritySearches searches;
+    private final KeyBypasses bypasses;
     private final String group;
     private final Consumer<Member> onLeft;
     private final SerialQueueExecutor serialExecutor;
@@ -64,6 +67,10 @@ public final class Dispatcher {
 
     private final Map<Integer, Source> sources = new HashMap<>();
     private final Map<QueueId, LeasePlanner> planners = new HashMap<>();
+
+    /** The backlogs with busy keys, as the current step found them. */
+    private final Map<Backlog, BacklogSummary> toBypass = new LinkedHashMap<>();
+
     private volatile Topic topic;
     private int firstPartition;
 
@@ -104,12 +111,14 @@ public final class Dispatcher {
             QueueContext context,
             Throttles throttles,
             PrioritySearches searches,
+            KeyBypasses bypasses,
             String group,
             Topic topic,
             Consumer<Member> onLeft) {
         this.context = context;
         this.throttles = throttles;
         this.searches = searches;
+        this.bypasses = bypasses;
         this.group = group;
         this.topic = topic;
         this.onLeft = onLeft;
@@ -195,6 +204,7 @@ public final class Dispatcher {
 
     private void step() {
         isSearching = false;
+        toBypass.clear();
         Optional<Topic> present = context.state().topic(topic.id());
         if (present.isEmpty()) {
             // The topic is gone from this node, so there is nothing to dispatch. Dispatchers.end will end the members
@@ -231,6 +241,9 @@ public final class Dispatcher {
                 boolean mayComeSoon = !permits.isExhausted();
                 return member -> mayComeSoon;
             }
+        }
+        if (bypasses.search(topic, toBypass)) {
+            return member -> true;
         }
         if (selective > 0) {
             return member -> offers.stream()
@@ -311,6 +324,8 @@ public final class Dispatcher {
                 if (isStuck) {
                     // A member has one lease command at a time, so this one would keep it from the other shards.
                     source.releaseWaiting();
+                } else if (bypasses.isNeeded(backlog, summary)) {
+                    toBypass.put(backlog, summary);
                 }
                 if (source.download != null && source.download.blocks(summary)) {
                     return;

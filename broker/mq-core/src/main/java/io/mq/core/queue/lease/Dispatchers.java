@@ -9,6 +9,7 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.priority.PrioritySearches;
 import java.util.Comparator;
@@ -28,6 +29,7 @@ public final class Dispatchers {
     private final DeliveryConfig config;
     private final Throttles throttles;
     private final PrioritySearches searches;
+    private final KeyBypasses bypasses;
     private final Capacity memberLimit;
 
     /** The dispatchers by topic id and group name. Modified only while holding {@code this}. */
@@ -46,6 +48,7 @@ public final class Dispatchers {
         this.config = config;
         this.throttles = new Throttles(context);
         this.searches = new PrioritySearches(context);
+        this.bypasses = new KeyBypasses(context, this::changed);
         this.memberLimit = config.addSubscriptionLimit(
                 context.background().capacities(),
                 "queues",
@@ -71,7 +74,13 @@ public final class Dispatchers {
                         group -> new Served(
                                 group,
                                 new Dispatcher(
-                                        context, throttles, searches, group, topic, left -> remove(topic.id(), left)),
+                                        context,
+                                        throttles,
+                                        searches,
+                                        bypasses,
+                                        group,
+                                        topic,
+                                        left -> remove(topic.id(), left)),
                                 ConcurrentHashMap.newKeySet()));
         served.members.add(member);
         members++;
@@ -123,6 +132,10 @@ public final class Dispatchers {
         }
     }
 
+    public KeyBypasses bypasses() {
+        return bypasses;
+    }
+
     private Stream<Served> all() {
         return byTopic.values().stream().flatMap(groups -> groups.values().stream());
     }
@@ -156,6 +169,7 @@ public final class Dispatchers {
     public void review() {
         throttles.removeOutdated();
         searches.removeObsolete();
+        bypasses.removeObsolete();
         all().forEach(served -> context.host()
                 .refusalOfStreams(served.group)
                 .ifPresentOrElse(

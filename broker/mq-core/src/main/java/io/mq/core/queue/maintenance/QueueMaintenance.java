@@ -14,6 +14,7 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicSetting;
+import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.PartitionStalls;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.Subject;
@@ -57,6 +58,7 @@ public final class QueueMaintenance {
 
     private final QueueContext context;
     private final Copier copier;
+    private final KeyBypasses bypasses;
     private final QueueTask timeouts;
     private final QueueTask readingAhead;
     private final QueueTask deadLettering;
@@ -73,8 +75,9 @@ public final class QueueMaintenance {
     /** The queues whose circuit breaker was tripped in the previous step. Accessed only by {@link #step}. */
     private Set<QueueId> openCircuits = Set.of();
 
-    public QueueMaintenance(QueueContext context) {
+    public QueueMaintenance(QueueContext context, KeyBypasses bypasses) {
         this.context = context;
+        this.bypasses = bypasses;
         this.copier = new Copier(context);
         this.timeouts = new QueueTask(context, "leases, delays and redrives do not advance");
         this.readingAhead = new QueueTask(context, "a queue cannot read its next messages");
@@ -199,6 +202,9 @@ public final class QueueMaintenance {
         }
         if (readAhead(topic, queue, summary) > 0) {
             readingAhead.start(subject, () -> admit(topic, backlog, retries));
+        }
+        if (bypasses.isNeeded(backlog, summary) && context.memory().mayReadAhead() && !isExpiryHeld(topic)) {
+            bypasses.readAhead(topic, backlog);
         }
         if (backlog.count(Status.DEAD_LETTER_PENDING) > 0) {
             deadLettering.start(subject, () -> copier.writeDeadLetters(topic, backlog));

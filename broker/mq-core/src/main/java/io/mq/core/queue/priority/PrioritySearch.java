@@ -4,7 +4,6 @@ import io.mq.batch.Priority;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.filter.Filter;
-import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StateMemory;
@@ -13,7 +12,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Optional;
 
 /**
  * Looks in the unread part of one queue for messages that are more urgent than its ready ones, and admits them early. It
@@ -85,14 +83,7 @@ public final class PrioritySearch {
 
     /** Returns whether the queue has read its whole log, or its backlog is not the stored one. */
     boolean isObsolete() {
-        QueueId queue = backlog.id();
-        return context.intake().unread(queue, backlog.next()) == 0
-                || !context.state()
-                        .topic(queue.partition().topicId())
-                        .flatMap(topic -> context.state()
-                                .storedBacklog(
-                                        queue.group(), topic, queue.partition().partition()))
-                        .equals(Optional.of(backlog));
+        return context.intake().unread(backlog.id(), backlog.next()) == 0 || !context.isStored(backlog);
     }
 
     /** @param hasRoom whether the queue may admit messages early now */
@@ -153,8 +144,7 @@ public final class PrioritySearch {
     }
 
     private void scanNext(Topic topic) {
-        BacklogSummary summary = backlog.summary(
-                context.now(), context.state().settings(backlog.id().group()).retries());
+        BacklogSummary summary = context.summaryOf(backlog);
         int priority = highestFrom(topic, summary.next());
         if (priority <= floor || isObsolete()) {
             onProgress = () -> {};

@@ -1,10 +1,8 @@
 package io.mq.core.queue.priority;
 
-import io.mq.batch.InvalidBatchException;
 import io.mq.batch.Priority;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
-import io.mq.batch.RecordReader;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.command.queue.AdmitEarlyCommand;
@@ -16,6 +14,7 @@ import io.mq.core.message.Place;
 import io.mq.core.message.Sha256;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.context.Intake;
+import io.mq.core.queue.context.KeyReader;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StoredRecords.Stored;
 import io.mq.core.read.BatchRecords;
@@ -80,7 +79,7 @@ final class UrgentScan {
     /** A filter of the hash codes of those keys, which saves computing the digest of most other keys. */
     private final BitSet keyHashes = new BitSet();
 
-    private final RecordReader keyReader = new RecordReader();
+    private final KeyReader keys = new KeyReader();
 
     private final Map<Long, Long> predecessorByKey = new HashMap<>();
     private final CompletableFuture<Void> scanned = new CompletableFuture<>();
@@ -275,11 +274,11 @@ final class UrgentScan {
 
     private void checkKey(BatchRecords records, OffsetRecord record) {
         recordsScanned++;
-        ByteBuffer key = keyOf(record);
+        ByteBuffer key = keys.keyOf(record);
         if (key == null || !keyHashes.get(filterBit(key)) || candidates.containsKey(record.offset())) {
             return;
         }
-        long keyDigest = Intake.digestOf(key, digest);
+        long keyDigest = keys.digestOf(key);
         if (!byKey.containsKey(keyDigest)) {
             return;
         }
@@ -290,15 +289,6 @@ final class UrgentScan {
                     keyDigest,
                     record.offset(),
                     records.decodeLazily(record).map(Priority::of).orElse(Priority.NONE));
-        }
-    }
-
-    /** Returns null if the record has no key, or is malformed and so will never be delivered. */
-    private ByteBuffer keyOf(OffsetRecord record) {
-        try {
-            return keyReader.read(record.encoded()).key();
-        } catch (InvalidBatchException e) {
-            return null;
         }
     }
 

@@ -1,0 +1,39 @@
+package io.mq.core.queue.context;
+
+import io.mq.batch.InvalidBatchException;
+import io.mq.batch.RecordReader;
+import io.mq.core.message.Sha256;
+import io.mq.core.read.OffsetRecord;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+
+/** Reads the keys of many records without decoding the records. Confined to one thread at a time. */
+public final class KeyReader {
+    public static final long NO_KEY = 0;
+
+    private final RecordReader reader = new RecordReader();
+    private final MessageDigest digest = Sha256.newDigest();
+    private ByteBuffer lastKey;
+    private long lastDigest;
+
+    /** Returns null if the record has no key, or is malformed and so will never be delivered. */
+    public ByteBuffer keyOf(OffsetRecord record) {
+        try {
+            return reader.read(record.encoded().duplicate()).key();
+        } catch (InvalidBatchException e) {
+            return null;
+        }
+    }
+
+    /** Returns the backlog's digest of a result of {@link #keyOf}. A run of one key is hashed only once. */
+    public long digestOf(ByteBuffer key) {
+        if (key == null) {
+            return NO_KEY;
+        }
+        if (!key.equals(lastKey)) {
+            lastKey = key.duplicate();
+            lastDigest = Intake.digestOf(key, digest);
+        }
+        return lastDigest;
+    }
+}
