@@ -52,6 +52,20 @@ class EarlyAdmissionTest {
     }
 
     @Test
+    void bypassFromBeforeASeekIsIgnoredEvenIfItsPredecessorIsAdmittedAgain() {
+        admitEarly(List.of(), 40, 50);
+        List<Arrival> arrivals = List.of(new Arrival(60, 1, 1, 0, 0));
+        AdmitEarlyCommand stale =
+                backlog.bypass().plan(0, 0, arrivals, List.of()).orElseThrow();
+
+        backlog.seek(10);
+        admitEarly(List.of(), 50);
+
+        assertThat(backlog.admitEarly(stale)).isFalse();
+        assertThat(backlog.bypass().plan(0, 0, arrivals, List.of())).isEmpty();
+    }
+
+    @Test
     void purgeCountsEachMessageOnce() {
         admitEarly(List.of(), 4095, 4096, 9000);
 

@@ -190,6 +190,24 @@ final class Publishers {
         }
     }
 
+    List<ModelMessage> publishKey(ModelTopic topic, String key, int count) {
+        List<ModelMessage> messages = new ArrayList<>();
+        while (messages.size() < count) {
+            var content = new ModelMessage.Content(
+                    world.nextId(),
+                    10,
+                    Optional.of(key),
+                    scenario.chance(95),
+                    TopicRules.UNLIMITED,
+                    OptionalLong.empty(),
+                    false);
+            messages.add(topic.add(0, content, 0));
+        }
+        Draft draft = new Draft(topic, 0, messages, Due.NOW, Compression.NONE);
+        send(draft, draft.batch());
+        return messages;
+    }
+
     void scheduleMany() {
         if (scenario.chance(10)) {
             Draft draft = draft(MANY_MESSAGES, 0, scenario.oneOf(4_000, 90_000));

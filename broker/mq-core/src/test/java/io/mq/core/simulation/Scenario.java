@@ -28,6 +28,9 @@ final class Scenario {
 
     static final Duration GROUP_EXPIRATION = Duration.ofSeconds(4);
 
+    /** With this budget, a queue reads 50 blocked messages in order. */
+    private static final String LITTLE_QUEUE_MEMORY = "200KiB";
+
     private static final int JOURNAL_FILE_BYTES = 76 << 10;
 
     final SplittableRandom random;
@@ -73,7 +76,7 @@ final class Scenario {
         settings.put("mq.store.cleanup-interval", oneOf("2s", "10s"));
         settings.put("mq.snapshot.keep", oneOf("1", "2"));
         settings.put("mq.connections.timeout", "5s");
-        settings.put("mq.queues.state-bytes-max", oneOf("200KiB", "40MiB"));
+        settings.put("mq.queues.state-bytes-max", oneOf(LITTLE_QUEUE_MEMORY, "40MiB"));
         if (has(Feature.IDLE_GROUPS)) {
             settings.put("mq.groups.expiration", GROUP_EXPIRATION.toSeconds() + "s");
         }
@@ -129,6 +132,10 @@ final class Scenario {
 
     boolean has(Feature feature) {
         return features.contains(feature);
+    }
+
+    boolean hasLittleQueueMemory() {
+        return settings.get("mq.queues.state-bytes-max").equals(LITTLE_QUEUE_MEMORY);
     }
 
     boolean hasStore() {

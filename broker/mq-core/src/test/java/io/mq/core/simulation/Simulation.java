@@ -24,6 +24,7 @@ public final class Simulation {
     private final Producers producers;
     private final Producers kafkaProducers;
     private final QueueWorkers workers;
+    private final BusyKeys busyKeys;
     private final LogReaders readers;
     private final TransactionClients transactions;
     private final KafkaCoordinator coordinator;
@@ -43,6 +44,7 @@ public final class Simulation {
         producers = new Producers(world, publishers, false);
         kafkaProducers = new Producers(world, publishers, true);
         workers = new QueueWorkers(world);
+        busyKeys = new BusyKeys(world, publishers, workers);
         readers = new LogReaders(world);
         transactions = new TransactionClients(world, publishers, workers);
         coordinator = new KafkaCoordinator(world);
@@ -104,6 +106,9 @@ public final class Simulation {
             world.groups().forEach(controls::lift);
         }
         passingGroups.awaitExpiry();
+        if (scenario.has(Feature.FEW_KEYS)) {
+            onGroup(true, busyKeys::checkPassing).run();
+        }
         new FinalChecks(world, readers, workers, administrator, backups).run();
         world.machine.stop();
         return count;
@@ -146,6 +151,7 @@ public final class Simulation {
         add(1, onGroup(true, thenRestart(workers::settleOne)), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
         add(6, onGroup(false, group -> readers.consume(group, scenario.oneOf(2, 20), 100)), Feature.LOG_GROUPS);
         add(20, onGroup(true, workers::work), Feature.QUEUE_GROUPS);
+        add(3, onGroup(true, busyKeys::burst), Feature.QUEUE_GROUPS, Feature.FEW_KEYS);
         add(4, workers::settleHeld, Feature.QUEUE_GROUPS);
         add(3, onGroup(true, workers::redrive), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
         add(3, onGroup(true, workers::triage), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);

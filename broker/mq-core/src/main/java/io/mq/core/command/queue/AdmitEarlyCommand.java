@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param from the offset from which the proposer has looked for such messages
  * @param predecessors messages that had been admitted early, and that a seek would have made unread
  * @param arrivals in offset order. Those that the queue has already read are ignored.
- * @param bypass present if the messages pass busy keys, and empty if they are urgent
+ * @param bypass present if the messages pass busy keys
  */
 public record AdmitEarlyCommand(
         QueueId queue, long now, long from, List<Long> predecessors, List<Arrival> arrivals, Optional<Bypass> bypass)

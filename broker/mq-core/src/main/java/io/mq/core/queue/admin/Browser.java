@@ -102,7 +102,8 @@ final class Browser {
                 if (!tryMoveTo(at)) {
                     return false;
                 }
-                Optional<Item> item = backlog.hasRead(at)
+                boolean isRead = backlog.hasRead(at);
+                Optional<Item> item = isRead
                         ? backlog.find(at)
                                 .filter(read -> Listing.Request.statusesOf(request.state())
                                         .contains(read.status()))
@@ -110,6 +111,8 @@ final class Browser {
                 if (item.isPresent()) {
                     examine(backlog, item.get());
                     at = item.get().end() - 1;
+                } else if (isRead) {
+                    at = nextWaiting(backlog, at + 1) - 1;
                 } else {
                     scannedBytes += content(new Place(backlog.id().partition(), at))
                             .map(RecordCodec::weightOf)
@@ -117,6 +120,15 @@ final class Browser {
                 }
             }
             return true;
+        }
+
+        /** Skips the settled messages that have passed a busy key, of which there may be billions. */
+        private long nextWaiting(Backlog backlog, long from) {
+            long unread = backlog.bypass().nextUnread(from);
+            return Listing.Request.statusesOf(request.state()).stream()
+                    .flatMap(status -> backlog.list(status, from, 1).stream())
+                    .mapToLong(Item::offset)
+                    .reduce(unread, Math::min);
         }
 
         private boolean tryMoveTo(long next) {

@@ -123,7 +123,7 @@ public final class Intake {
                 : Math.min(room, memory.mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED);
     }
 
-    boolean canBypass() {
+    public boolean canBypass() {
         return host.hasLevel(FeatureLevels.RELEASE_0_6);
     }
 

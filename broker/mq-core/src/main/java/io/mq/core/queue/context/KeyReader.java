@@ -19,7 +19,7 @@ public final class KeyReader {
     /** Returns null if the record has no key, or is malformed and so will never be delivered. */
     public ByteBuffer keyOf(OffsetRecord record) {
         try {
-            return reader.read(record.encoded().duplicate()).key();
+            return reader.read(record.encoded()).key();
         } catch (InvalidBatchException e) {
             return null;
         }

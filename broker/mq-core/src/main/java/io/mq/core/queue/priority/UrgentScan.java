@@ -54,12 +54,16 @@ final class UrgentScan {
     /** After this many reads, candidates without keys are admitted even if there is room for more. */
     private static final int READS_MAX = 32;
 
+    /** A run of this many messages that have passed a busy key is not read again. */
+    private static final int SKIP_MIN = 1000;
+
     private final QueueContext context;
     private final Topic topic;
     private final Backlog backlog;
     private final PartitionId partition;
     private final int priority;
     private final int countMax;
+    private final int seeks;
     private final long next;
     private final long end;
     private final PriorityRanges ranges;
@@ -85,6 +89,10 @@ final class UrgentScan {
     private final CompletableFuture<Void> scanned = new CompletableFuture<>();
 
     private boolean isCollecting = true;
+
+    /** Whether {@link #predecessorByKey} may be incomplete. */
+    private boolean hasSkipped;
+
     private long position;
     private int reads;
     private long recordsScanned;
@@ -107,6 +115,7 @@ final class UrgentScan {
         this.priority = priority;
         this.countMax = countMax;
         this.ignoresKeyed = ignoresKeyed;
+        this.seeks = backlog.seeks();
         this.next = summary.next();
         this.end = next + context.intake().unread(backlog.id(), next);
         this.ranges = context.state().priorities(topic, partition);
@@ -251,11 +260,18 @@ final class UrgentScan {
 
     private void endCollection() {
         isCollecting = false;
-        position = next;
+        // A seek may have rewound the queue between its summary and the start of this scan.
+        position = Math.min(next, backlog.next());
     }
 
     private void checkKeys(SegmentLog log) {
         position = Math.max(position, log.start());
+        long unread = backlog.bypass().nextUnread(position);
+        if (unread - position >= SKIP_MIN && context.intake().canBypass()) {
+            position = unread;
+            hasSkipped = true;
+            return;
+        }
         // One urgent message does not justify downloading the whole backlog.
         Optional<LogSlice> slice = log.tier().findEvicted(position).isPresent()
                 ? Optional.empty()
@@ -315,12 +331,19 @@ final class UrgentScan {
         if (candidates.isEmpty()) {
             return CompletableFuture.completedFuture(0);
         }
-        AdmitEarlyCommand command = new AdmitEarlyCommand(
-                backlog.id(),
-                context.now(),
-                next,
-                List.copyOf(predecessorByKey.values()),
-                List.copyOf(candidates.values()));
-        return context.submit(topic, backlog.id(), command).thenApply(isAdmitted -> isAdmitted ? candidates.size() : 0);
+        List<Arrival> arrivals = List.copyOf(candidates.values());
+        Optional<AdmitEarlyCommand> command = hasSkipped
+                ? backlog.bypass().plan(seeks, context.now(), arrivals, List.of())
+                : Optional.of(new AdmitEarlyCommand(
+                        backlog.id(), context.now(), next, List.copyOf(predecessorByKey.values()), arrivals));
+        return command.map(admission -> context.submit(topic, backlog.id(), admission))
+                .orElseGet(() -> CompletableFuture.completedFuture(false))
+                .thenApply(isAdmitted -> {
+                    if (!isAdmitted) {
+                        // The next scan must find the candidates again.
+                        Arrays.setAll(cursors, each -> Math.min(cursors[each], candidates.firstKey()));
+                    }
+                    return isAdmitted ? candidates.size() : 0;
+                });
     }
 }
