@@ -16,12 +16,14 @@ import io.mq.core.storage.cache.SegmentNotCachedException;
 /** Keeps the reading of stored records in the package {@code read}. */
 final class ReadRules {
 
-    /** {@code LogEncryption} is exempt, because it decrypts batches to rewrite or verify segments. */
+    /** Exempt are {@code LogEncryption}, which rewrites segments, and {@code Templates}, whose batches are in no log. */
     static final ArchRule RECORDS_ARE_READ_THROUGH_LOG_READER = noClasses()
             .that()
             .resideOutsideOfPackages("..core.read", "..core.storage..")
             .and()
             .doNotHaveSimpleName("LogEncryption")
+            .and()
+            .doNotHaveSimpleName("Templates")
             .should()
             .accessTargetWhere(describe("stored batches are read, decrypted or split", ReadRules::reads))
             .because("LogReader and BatchRecords handle encryption, damage, downloads and offsets");

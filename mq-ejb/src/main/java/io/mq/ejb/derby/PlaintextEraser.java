@@ -2,7 +2,9 @@ package io.mq.ejb.derby;
 
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.schedule.ScheduleState;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.state.transaction.Transactions;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -11,10 +13,13 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
- * Erases unencrypted messages from the database's files after encryption has been enabled. Prepared transactions put
- * messages into the checkpoint, and Derby keeps the bytes of a deleted row in its free pages and its log.
+ * Erases unencrypted messages from the database's files after encryption has been enabled. Prepared transactions and
+ * schedules put messages into the checkpoint, and Derby keeps the bytes of a deleted row in its free pages and its log.
  *
  * <p>The table {@code plaintext_residue} has a row from the first save of an unencrypted message until the erasure is
  * complete. So the next save repeats an erasure that a crash has interrupted.
@@ -30,11 +35,16 @@ final class PlaintextEraser {
 
     /** Runs in the transaction of a save, after its changes. Returns whether {@link #erase} should follow. */
     static boolean review(Connection connection) throws SQLException {
-        if (Schema.version(connection) < Schema.TRANSACTIONS) {
+        List<String> tables = tablesWithMessages(connection);
+        if (tables.isEmpty()) {
             return false;
         }
         boolean hasResidue = hasRow(connection, "plaintext_residue");
-        if (!hasRow(connection, "transaction_row WHERE plain_bytes > 0")) {
+        boolean hasPlaintext = false;
+        for (String table : tables) {
+            hasPlaintext |= hasRow(connection, table + " WHERE plain_bytes > 0");
+        }
+        if (!hasPlaintext) {
             return hasResidue
                     && TopicKeys.masterKeyId(
                                     new CheckpointTable<>(FeatureLevel.NUMBERS).load(connection, StateImage.EMPTY))
@@ -49,8 +59,10 @@ final class PlaintextEraser {
     /** Logs a failure instead of throwing it, because the checkpoint is already saved. */
     static void erase(DerbyDatabase database) {
         try {
-            database.transact(connection ->
-                    execute(connection, "CALL SYSCS_UTIL.SYSCS_COMPRESS_TABLE('APP', 'TRANSACTION_ROW', 1)"));
+            for (String table : database.transact(PlaintextEraser::tablesWithMessages)) {
+                database.transact(connection ->
+                        execute(connection, "CALL SYSCS_UTIL.SYSCS_COMPRESS_TABLE('APP', '" + table + "', 1)"));
+            }
             database.transact(PlaintextEraser::fillLogFile);
             database.transact(connection -> execute(connection, "CALL SYSCS_UTIL.SYSCS_CHECKPOINT_DATABASE()"));
             database.transact(connection -> execute(connection, "DELETE FROM plaintext_residue"));
@@ -60,6 +72,14 @@ final class PlaintextEraser {
                     "Unencrypted messages may remain in the checkpoint's files; the next checkpoint tries again to erase them",
                     e);
         }
+    }
+
+    private static List<String> tablesWithMessages(Connection connection) throws SQLException {
+        int version = Schema.version(connection);
+        return Stream.of(Transactions.ROWS, ScheduleState.DECLARED)
+                .filter(table -> table.schemaSince() <= version)
+                .map(table -> table.name().toUpperCase(Locale.ROOT))
+                .toList();
     }
 
     private static int fillLogFile(Connection connection) throws SQLException {

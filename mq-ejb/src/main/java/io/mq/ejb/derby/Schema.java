@@ -24,13 +24,10 @@ import java.util.Locale;
 final class Schema {
 
     /** The newest schema version. */
-    static final int VERSION = 19;
+    static final int VERSION = 20;
 
     /** The schema version that widens the columns for access entries and topic names. */
     static final int WIDE_COLUMNS = 12;
-
-    /** The schema version that adds the tables of transactions. */
-    static final int TRANSACTIONS = 14;
 
     /** The minimum schema version of every database. */
     static final int OLDEST = 5;

@@ -23,6 +23,7 @@ import io.mq.core.command.CommandSamples;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.ScheduleCommandMix;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.connection.OpenConnectionCommand;
@@ -73,6 +74,11 @@ import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.command.queue.StoreDueTimesCommand;
 import io.mq.core.command.queue.UnscheduleCommand;
+import io.mq.core.command.schedule.AppendOccurrencesCommand;
+import io.mq.core.command.schedule.ControlScheduleCommand;
+import io.mq.core.command.schedule.EncryptScheduleCommand;
+import io.mq.core.command.schedule.PutScheduleCommand;
+import io.mq.core.command.schedule.TriggerSchedulesCommand;
 import io.mq.core.command.store.AddTieredSegmentCommand;
 import io.mq.core.command.store.BeginStoreEpochCommand;
 import io.mq.core.command.store.CommitSnapshotCommand;
@@ -106,6 +112,7 @@ import io.mq.core.message.DeliveryLimits;
 import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.message.MissedPolicy;
 import io.mq.core.message.ModifiedUtf8;
 import io.mq.core.message.Names;
 import io.mq.core.message.Packer;
@@ -113,8 +120,12 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Schedule;
+import io.mq.core.message.ScheduleKey;
+import io.mq.core.message.ScheduleOwner;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.message.TieredSegment;
+import io.mq.core.message.Timing;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
@@ -218,11 +229,27 @@ final class LargestCommands {
         largest.addQueue();
         largest.addSchedule();
         largest.addLargestMessages();
+        largest.addRepeating();
         largest.addAccess();
         largest.addClaims();
         largest.addCompaction();
         largest.addEncryption();
         return largest.commands;
+    }
+
+    private void addRepeating() {
+        ScheduleKey key = new ScheduleKey(PARTITION.topicId(), name());
+        RecordBatch template = RecordBatch.of(List.of(Records.record("m".repeat(64 << 10))));
+        ScheduleOwner owner = new ScheduleOwner(subject(), text(MANY));
+        add(
+                new PutScheduleCommand(
+                        MILLIS,
+                        new Schedule(key, Timing.cron(text(256), text(64)), MissedPolicy.ONE, owner, template.bytes())),
+                new TriggerSchedulesCommand(
+                        Long.MAX_VALUE / 2, List.of(new TriggerSchedulesCommand.Trigger(key, 1, Long.MAX_VALUE, 0))),
+                new AppendOccurrencesCommand(PARTITION, 0, Long.MAX_VALUE, ScheduleCommandMix.batch()),
+                new EncryptScheduleCommand(key, template),
+                new ControlScheduleCommand(key, ControlScheduleCommand.Control.PAUSE, MILLIS));
     }
 
     private void addKafkaGroup() {

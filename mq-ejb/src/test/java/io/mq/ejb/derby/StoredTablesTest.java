@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.CommandSamples;
+import io.mq.core.command.ScheduleCommandMix;
 import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.transaction.TransactionStatus;
@@ -16,6 +17,7 @@ import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.ScheduleKey;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -48,6 +50,10 @@ import io.mq.core.state.queue.DelayIndexes;
 import io.mq.core.state.queue.PageKey;
 import io.mq.core.state.queue.PriorityIndex;
 import io.mq.core.state.queue.PriorityRanges;
+import io.mq.core.state.schedule.AppendedOccurrences;
+import io.mq.core.state.schedule.OccurrenceCursor;
+import io.mq.core.state.schedule.ScheduleProgress;
+import io.mq.core.state.schedule.ScheduleState;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.topic.Catalog;
@@ -157,7 +163,22 @@ class StoredTablesTest {
                                 Packer.pack(out -> out.add(1).add(5).add(9))))),
                 row(DeduplicationIds.PAGES, new DeduplicationIds.Key(1, 2), ByteBuffer.wrap(new byte[] {3})),
                 row(IdleTimes.TABLE, "g", 5L),
-                row(AssignedTopics.TABLE, "g", Set.of("t")));
+                row(AssignedTopics.TABLE, "g", Set.of("t")),
+                row(
+                        ScheduleState.DECLARED,
+                        new ScheduleKey(1, "s"),
+                        ScheduleCommandMix.schedule(new ScheduleKey(1, "s"), 2)),
+                row(
+                        ScheduleState.PROGRESS,
+                        new ScheduleKey(1, "s"),
+                        new ScheduleProgress(
+                                2,
+                                3,
+                                4,
+                                true,
+                                new OccurrenceCursor(7, 5, 6),
+                                Optional.of(new ScheduleProgress.Occurrence(8, 9, 10)))),
+                row(AppendedOccurrences.TABLE, new PartitionId(1, 2), 3L));
     }
 
     private static <K, V> StateImage row(StateTable<K, V> table, K key, V value) {

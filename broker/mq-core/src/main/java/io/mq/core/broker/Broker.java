@@ -13,6 +13,7 @@ import io.mq.core.broker.kafka.KafkaLogs;
 import io.mq.core.broker.maintenance.RetentionHold;
 import io.mq.core.broker.publish.BatchPublisher;
 import io.mq.core.broker.publish.Publisher;
+import io.mq.core.broker.schedule.Schedules;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.ShardAvailability;
@@ -140,6 +141,10 @@ public final class Broker implements Closeable {
 
     public BatchPublisher batchPublisher() {
         return publishing.batchPublisher();
+    }
+
+    public Schedules schedules() {
+        return publishing.schedules();
     }
 
     public MessageFetcher reader() {

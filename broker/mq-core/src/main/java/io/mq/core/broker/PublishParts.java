@@ -5,6 +5,8 @@ import io.mq.core.broker.publish.BatchPublisher;
 import io.mq.core.broker.publish.Deduplicator;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.Publisher;
+import io.mq.core.broker.schedule.Schedules;
+import io.mq.core.broker.schedule.Templates;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.memory.Share;
@@ -16,7 +18,8 @@ record PublishParts(
         BatchPublisher batchPublisher,
         Appender appender,
         Deduplicator deduplicator,
-        StateMemory queueMemory) {
+        StateMemory queueMemory,
+        Schedules schedules) {
 
     static PublishParts create(NodeResources node, StorageParts storage, CatalogParts catalog) {
         Shards shards = storage.shards();
@@ -41,6 +44,9 @@ record PublishParts(
                 platform.nanoClock());
         Publisher publisher = new Publisher(catalog.topics(), shards, appender, config.limits());
         BatchPublisher batchPublisher = new BatchPublisher(shards, appender, config.limits(), platform.clock());
-        return new PublishParts(publisher, batchPublisher, appender, deduplicator, queueMemory);
+        Templates templates = new Templates(shards, publisher, catalog.encryptor(), node.keyring());
+        Schedules schedules =
+                new Schedules(shards, appender, templates, node.clock().earliest(), node.threads());
+        return new PublishParts(publisher, batchPublisher, appender, deduplicator, queueMemory, schedules);
     }
 }

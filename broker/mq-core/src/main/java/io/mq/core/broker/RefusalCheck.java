@@ -137,6 +137,7 @@ public final class RefusalCheck {
                     TOPIC_DELETED,
                     OFFSET_OUT_OF_RANGE,
                     MESSAGE_NOT_FOUND,
+                    SCHEDULE_NOT_FOUND,
                     GROUP_HAS_MEMBERS,
                     SEQUENCE_GAP,
                     SEQUENCE_FORGOTTEN,

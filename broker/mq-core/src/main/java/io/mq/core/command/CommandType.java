@@ -107,6 +107,11 @@ public enum CommandType {
     PREPARE_WITH_IDS(68, FeatureLevels.RELEASE_0_5, Proposer.LEADER),
 
     CONFIGURE_TAGGED_GROUP(69, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
+    PUT_SCHEDULE(34, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
+    ENCRYPT_SCHEDULE(35, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
+    CONTROL_SCHEDULE(36, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
+    TRIGGER_SCHEDULES(37, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
+    APPEND_OCCURRENCES(38, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     TRACK_IDLE_GROUPS(45, FeatureLevels.RELEASE_0_6, Proposer.ANY_NODE),
     ASSIGN_KAFKA_TOPICS(46, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     BYPASS_KEYS(103, FeatureLevels.RELEASE_0_6, Proposer.LEADER),

@@ -5,6 +5,7 @@ import io.mq.core.access.AccessPolicy;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Schedule;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -54,4 +55,6 @@ public interface MetadataBudget {
     long reserveAccessEntry(AccessEntry.Type type, ToLongFunction<AccessPolicy> growth);
 
     long reserveTieredSegment();
+
+    long reserveSchedule(Schedule schedule);
 }

@@ -46,6 +46,11 @@ import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.StoreDueTimesCommand;
 import io.mq.core.command.queue.UnscheduleCommand;
+import io.mq.core.command.schedule.AppendOccurrencesCommand;
+import io.mq.core.command.schedule.ControlScheduleCommand;
+import io.mq.core.command.schedule.EncryptScheduleCommand;
+import io.mq.core.command.schedule.PutScheduleCommand;
+import io.mq.core.command.schedule.TriggerSchedulesCommand;
 import io.mq.core.command.store.AddTieredSegmentCommand;
 import io.mq.core.command.store.BeginStoreEpochCommand;
 import io.mq.core.command.store.CommitSnapshotCommand;
@@ -90,6 +95,10 @@ final class StrandedCommands {
             RaiseLevelCommand.class,
             AbortCommand.class,
             EncryptPreparedCommand.class,
+            PutScheduleCommand.class,
+            EncryptScheduleCommand.class,
+            ControlScheduleCommand.class,
+            TriggerSchedulesCommand.class,
             ForgetTransactionCommand.class);
 
     /** The commands whose subjects {@link CatalogRepair} and {@link LogRepair} have already rebuilt. */
@@ -158,6 +167,9 @@ final class StrandedCommands {
                 .on(PurgeQueueCommand.class, this::purge)
                 .on(ConfigureGroupCommand.class, this::configure)
                 .on(UnscheduleCommand.class, due -> due.messages().forEach(unschedule))
+                .on(
+                        AppendOccurrencesCommand.class,
+                        append -> state.occurrences().markAppended(append))
                 .on(TransactCommand.class, this::transact)
                 .on(PrepareCommand.class, this::prepare)
                 .on(DecideCommand.class, this::decide)

@@ -242,6 +242,10 @@ public final class Session {
         return new ScheduleSession(this, broker);
     }
 
+    public RepeatingSession repeating() {
+        return new RepeatingSession(this, broker.schedules());
+    }
+
     /** Returns a view for one request of a Kafka client. */
     public KafkaRecordSession kafkaRecords() {
         return new KafkaRecordSession(this, broker);

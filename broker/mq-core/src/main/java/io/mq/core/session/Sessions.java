@@ -78,7 +78,11 @@ public final class Sessions {
     /** The sessions of long-lived calls, each with the callback that ends the call. */
     private final Map<Session, Consumer<BrokerException>> longLived = new ConcurrentHashMap<>();
 
-    /** @param isNode tests whether a certificate chain belongs to a node of this cluster */
+    /**
+     * Also starts the broker's repeating schedules, which depend on the authentication mode.
+     *
+     * @param isNode tests whether a certificate chain belongs to a node of this cluster
+     */
     public Sessions(
             Broker broker,
             SessionConfig config,
@@ -103,6 +107,7 @@ public final class Sessions {
         this.createdTopics = new CreatedTopics(broker);
         this.unrestricted =
                 new Session(this, broker, Authorizer.ALLOW_ALL, new AuditTrail(Audit.NONE, clock, ""), null);
+        broker.schedules().start(new ScheduleOwners(mode, policy, accounts, clock));
     }
 
     /** Returns whether authentication is enabled, either as optional or as required. */

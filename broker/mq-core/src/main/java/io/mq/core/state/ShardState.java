@@ -30,6 +30,8 @@ import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.queue.DelayIndexes;
 import io.mq.core.state.queue.PriorityIndex;
+import io.mq.core.state.schedule.AppendedOccurrences;
+import io.mq.core.state.schedule.ScheduleState;
 import io.mq.core.state.store.RetentionHoldState;
 import io.mq.core.state.store.StoreState;
 import io.mq.core.state.table.StateDelta;
@@ -79,6 +81,8 @@ public final class ShardState implements StateMachine {
     private final DelayIndexes delayIndexes;
     private final PriorityIndex priorities = new PriorityIndex();
     private final DeduplicationIds deduplicationIds;
+    private final ScheduleState schedules;
+    private final AppendedOccurrences occurrences;
     private final Compactions compactions;
     private final CompactionRules compactionRules;
     private final KafkaGroupState kafkaGroups;
@@ -107,6 +111,8 @@ public final class ShardState implements StateMachine {
         backlogs = new Backlogs(catalog, logs, offsets, level, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs);
         deduplicationIds = new DeduplicationIds(catalog::find);
+        schedules = new ScheduleState(catalog, keys, level);
+        occurrences = new AppendedOccurrences(catalog, logs);
         kafkaGroups = new KafkaGroupState(level, logs, offsets, backlogs);
         compactions = new Compactions(catalog, logs, level);
         compactionRules = new CompactionRules(catalog, logs, groups, offsets, backlogs, compactions);
@@ -139,6 +145,8 @@ public final class ShardState implements StateMachine {
                 idleTimes,
                 priorities,
                 deduplicationIds,
+                schedules,
+                occurrences,
                 new Placements(level)));
         parts.forEach(part -> part.addHandlers(handlers));
         new TransactionHandlers(this).addTo(handlers);
@@ -261,6 +269,14 @@ public final class ShardState implements StateMachine {
 
     public DeduplicationIds deduplicationIds() {
         return deduplicationIds;
+    }
+
+    public ScheduleState schedules() {
+        return schedules;
+    }
+
+    public AppendedOccurrences occurrences() {
+        return occurrences;
     }
 
     public Compactions compactions() {

@@ -21,7 +21,7 @@ import java.util.Map;
  */
 public final class StateImageCodec {
 
-    private static final int VERSION = 15;
+    private static final int VERSION = 16;
 
     /** The oldest format version that is still written. */
     private static final int VERSION_MIN = 2;

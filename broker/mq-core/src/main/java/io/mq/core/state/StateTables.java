@@ -17,6 +17,8 @@ import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.queue.DelayIndexes;
 import io.mq.core.state.queue.PriorityIndex;
+import io.mq.core.state.schedule.AppendedOccurrences;
+import io.mq.core.state.schedule.ScheduleState;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.state.topic.Placements;
@@ -53,7 +55,10 @@ public final class StateTables {
             PriorityIndex.TABLE,
             DeduplicationIds.PAGES,
             IdleTimes.TABLE,
-            AssignedTopics.TABLE);
+            AssignedTopics.TABLE,
+            ScheduleState.DECLARED,
+            ScheduleState.PROGRESS,
+            AppendedOccurrences.TABLE);
 
     private StateTables() {}
 }

@@ -48,6 +48,11 @@ import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.StoreDueTimesCommand;
 import io.mq.core.command.queue.UnscheduleCommand;
+import io.mq.core.command.schedule.AppendOccurrencesCommand;
+import io.mq.core.command.schedule.ControlScheduleCommand;
+import io.mq.core.command.schedule.EncryptScheduleCommand;
+import io.mq.core.command.schedule.PutScheduleCommand;
+import io.mq.core.command.schedule.TriggerSchedulesCommand;
 import io.mq.core.command.store.AddTieredSegmentCommand;
 import io.mq.core.command.store.BeginStoreEpochCommand;
 import io.mq.core.command.store.CommitSnapshotCommand;
@@ -79,6 +84,7 @@ import io.mq.core.message.Place;
 import io.mq.core.message.Placement;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.ScheduleKey;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Topic;
@@ -196,6 +202,15 @@ public final class CommandSamples {
                         TIME);
             case TRACK_IDLE_GROUPS -> new TrackIdleGroupsCommand(1, 2, List.of("g"), List.of("h"));
             case ASSIGN_KAFKA_TOPICS -> new AssignTopicsCommand("g", List.of("t"), true);
+            case PUT_SCHEDULE -> new PutScheduleCommand(NOW, ScheduleCommandMix.schedule(new ScheduleKey(1, "s"), 2));
+            case ENCRYPT_SCHEDULE -> new EncryptScheduleCommand(new ScheduleKey(1, "s"), ScheduleCommandMix.batch());
+            case CONTROL_SCHEDULE ->
+                new ControlScheduleCommand(new ScheduleKey(1, "s"), ControlScheduleCommand.Control.RESUME, NOW);
+            case TRIGGER_SCHEDULES ->
+                new TriggerSchedulesCommand(
+                        2, List.of(new TriggerSchedulesCommand.Trigger(new ScheduleKey(1, "s"), 3, NOW, 4)));
+            case APPEND_OCCURRENCES ->
+                new AppendOccurrencesCommand(new PartitionId(1, 2), 3, 4, ScheduleCommandMix.batch());
             case ACCEPT_GAP -> new AcceptGapCommand(new PartitionId(1, 2), 3);
             case DELETE_FENCED_GROUP -> new DeleteFencedGroupCommand("g", 3);
             case PUT_GROUP_RECORD -> new PutGroupRecordCommand(new GroupRecord("g", GroupRecord.Kind.LOG, TIME));

@@ -17,9 +17,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class CommandTraitsTest {
 
-    /** {@code mq recover} would lose an undeclared batch. The excluded type only replaces declared batches. */
+    /** {@code mq recover} would lose an undeclared batch. The excluded types only replace stored batches. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ENCRYPT_PREPARED")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"ENCRYPT_PREPARED", "ENCRYPT_SCHEDULE"})
     void commandDeclaresEveryBatchInItsFields(CommandType type) throws ReflectiveOperationException {
         Command<?> sample = CommandSamples.of(type);
         List<RecordBatch> found = new ArrayList<>();

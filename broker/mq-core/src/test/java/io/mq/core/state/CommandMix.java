@@ -14,6 +14,7 @@ import io.mq.core.access.User;
 import io.mq.core.command.Command;
 import io.mq.core.command.ConnectionCommandMix;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.ScheduleCommandMix;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
@@ -141,6 +142,10 @@ final class CommandMix {
     private Command<?> next() {
         if (random.nextInt(15) == 0) {
             return KafkaCommandMix.any(random, anyGroup(), anyPartition(), anyTime());
+        }
+        if (random.nextInt(15) == 0) {
+            List<Command<?>> each = ScheduleCommandMix.of(random, anyPartition());
+            return each.get(random.nextInt(each.size()));
         }
         if (random.nextInt(10) == 0) {
             List<Command<?>> each = ConnectionCommandMix.of(random, anyPartition());

@@ -1,5 +1,6 @@
 package io.mq.core.broker.encryption;
 
+import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
@@ -7,18 +8,23 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
+import io.mq.core.command.schedule.EncryptScheduleCommand;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftLog;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.TopicKey;
+import io.mq.core.state.schedule.StoredSchedule;
 import io.mq.core.state.transaction.TransactionRow;
 import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +54,9 @@ public final class EncryptionMaintenance {
     /** The maximum number of prepared transactions that are encrypted at a time, for the same reason. */
     private static final int TRANSACTIONS_MAX = 16;
 
+    /** The size of the schedules that one run encrypts, for the same reason. */
+    private static final int SCHEDULE_BYTES_MAX = 1 << 20;
+
     /** Longer than the rolling restart that gives every node a new master key. */
     private static final Duration ROTATION_WAIT_MAX = Duration.ofHours(1);
 
@@ -58,7 +67,7 @@ public final class EncryptionMaintenance {
     private final BatchEncryptor batches;
     private final BackgroundTask task;
 
-    /** The encryption of prepared transactions that is in progress. Used only by {@link #step}. */
+    /** The encryption of prepared transactions or schedules that is in progress. Used only by {@link #step}. */
     private CompletableFuture<Void> encrypting = CompletableFuture.completedFuture(null);
 
     /** @param isKnownToAll tests whether every node with a replica is reachable and has the given master key */
@@ -114,6 +123,7 @@ public final class EncryptionMaintenance {
                 task.attempt("shard " + shard.number(), () -> {
                     maintainKeys(shard, wanted.get());
                     encryptPrepared(shard);
+                    encryptSchedules(shard);
                 });
             }
             // Followers report this too, because the leader may be the node that lacks the key.
@@ -151,6 +161,28 @@ public final class EncryptionMaintenance {
         }
     }
 
+    private void encryptSchedules(Shard shard) {
+        if (!encrypting.isDone() || shard.state().schedules().bytesToEncrypt() == 0) {
+            return;
+        }
+        List<CompletableFuture<?>> results = new ArrayList<>();
+        long bytes = 0;
+        for (StoredSchedule stored : shard.state().schedules().all()) {
+            if (stored.declared().plainBytes() > 0 && bytes < SCHEDULE_BYTES_MAX) {
+                bytes += stored.declared().heapBytes();
+                // Encryption changes its input for a moment, and other threads read the stored template.
+                ByteBuffer plain = stored.declared().templateBytes().duplicate();
+                RecordBatch copy = RecordBatch.wrap(
+                        ByteBuffer.allocate(plain.remaining()).put(plain).flip());
+                RecordBatch encrypted =
+                        batches.encrypt(shard, new PartitionId(stored.key().topicId(), 0), copy);
+                results.add(shard.journal().submit(new EncryptScheduleCommand(stored.key(), encrypted)));
+            }
+        }
+        encrypting = CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new));
+        task.start("the repeating schedules", () -> encrypting);
+    }
+
     private static Stream<TransactionRow> plainTransactions(Shard shard) {
         return shard.state().keys().masterKeyId().isEmpty()
                 ? Stream.empty()
@@ -163,7 +195,10 @@ public final class EncryptionMaintenance {
                 .flatMap(EncryptionMaintenance::plainTransactions)
                 .mapToLong(row -> row.parts().plainBytes())
                 .sum();
-        return segments.plainBytes().stream().map(stored -> stored + prepared).findAny();
+        long schedules = shards.catalog().state().schedules().bytesToEncrypt();
+        return segments.plainBytes().stream()
+                .map(stored -> stored + prepared + schedules)
+                .findAny();
     }
 
     private void maintainKeys(Shard shard, long masterKeyId) {

@@ -12,6 +12,7 @@ enum MetadataKind {
     TRANSACTORS("transactors", "reuse clients, wait up to an hour for idle transactors to expire"),
     DEDUPLICATION_IDS("deduplication ids", "retry when some have expired, shorten the deduplication_window"),
     CLAIMS("connection records and their claims", "close unused connections, subscriptions and temporary destinations"),
+    SCHEDULES("repeating schedules", "delete unused schedules, give them smaller messages"),
     ACCESS("users, tokens and rules", "delete unused users, tokens or rules"),
     TIERED_SEGMENTS("tiered segments", "shorten the retention of tiered topics");
 

@@ -10,6 +10,7 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Claim;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Schedule;
 import io.mq.core.message.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
@@ -311,6 +312,17 @@ public final class MetadataMemory {
                     Owner.of(MetadataKind.ACCESS),
                     growth.applyAsLong(shard.access().policy()),
                     priority);
+        }
+
+        @Override
+        public long reserveSchedule(Schedule schedule) {
+            Optional<Integer> before = shard.schedules()
+                    .find(schedule.key())
+                    .map(stored -> stored.declared().heapBytes());
+            return reserve(
+                    new Owner(MetadataKind.SCHEDULES, schedule.key().topicId()),
+                    (long) schedule.heapBytes() - before.orElse(0),
+                    before.isPresent() ? Priority.ESTABLISHED : Priority.NEW);
         }
 
         @Override

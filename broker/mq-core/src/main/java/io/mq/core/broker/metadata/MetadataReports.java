@@ -63,7 +63,7 @@ final class MetadataReports {
         return switch (kind) {
             case TOPICS ->
                 state.topics().stream().map(topic -> Holder.byPrefix("topics", topic.name(), topic.partitions()));
-            case GROUPS, PRODUCERS, DEDUPLICATION_IDS ->
+            case GROUPS, PRODUCERS, DEDUPLICATION_IDS, SCHEDULES ->
                 parts
                         .largestTopic(kind)
                         .flatMap(owner -> state.topic(owner.topicId())

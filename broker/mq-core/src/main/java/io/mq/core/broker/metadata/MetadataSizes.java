@@ -88,6 +88,7 @@ public final class MetadataSizes {
         long missing = shard.offsets().readers().missingOffsets(id, partitionsIn(shard, topic));
         bytes.add(
                 new Owner(MetadataKind.GROUPS, id), shard.offsets().heapBytesOf(id) + ofMissingOffsets(topic, missing));
+        bytes.add(new Owner(MetadataKind.SCHEDULES, id), shard.schedules().heapBytesOf(id));
         Owner producers = new Owner(MetadataKind.PRODUCERS, id);
         bytes.add(producers, (long) shard.producers().sequenceCountOf(id) * PRODUCER_PARTITION_BYTES);
         bytes.add(producers, (long) shard.producers().openedCountOf(id) * OPENED_PRODUCER_BYTES);

@@ -13,6 +13,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.deduplication.AppendOnceCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.queue.ScheduleCommand;
+import io.mq.core.command.schedule.AppendOccurrencesCommand;
 import io.mq.core.command.transaction.DecideCommand;
 import io.mq.core.command.transaction.TransactCommand;
 import io.mq.core.command.transaction.TransactionParts.BatchPart;
@@ -189,6 +190,20 @@ public final class Appender {
                 strongest,
                 isDuplicate,
                 isScheduled ? Optional.of(ScheduleId.of(first)) : Optional.empty());
+    }
+
+    /** Submits the {@linkplain #storable storable} occurrences of schedules, and counts them if they are appended. */
+    public CompletableFuture<Boolean> appendOccurrences(Shard shard, Topic topic, AppendOccurrencesCommand command) {
+        long startNanos = nanoClock.getAsLong();
+        int count = command.batch().count();
+        int size = command.batch().sizeInBytes();
+        return shard.journal().submit(command).thenApply(isAppended -> {
+            if (isAppended) {
+                counters.of(topic).published(count, size);
+                listener.published(count, size, nanoClock.getAsLong() - startNanos);
+            }
+            return isAppended;
+        });
     }
 
     /** Commits a transaction whose batches are {@linkplain #storable storable}, and counts them as published. */

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param delivery reads stored messages and delivers them to subscribers
  * @param maintenance runs maintenance tasks such as checkpoints, retention and scrubbing
  * @param sampler samples the statistics for the overview
+ * @param schedules publishes repeating schedules, which must not wait for a checkpoint
  * @param search searches topics and queues, so that this does not delay consumers
  * @param tail serves requests that follow a topic's newest messages, so that searches do not delay these requests
  * @param repair repairs damaged segments; it may wait for the object store, so a shutdown does not wait for it
@@ -33,6 +34,7 @@ public record BrokerThreads(
         ExecutorService delivery,
         ScheduledExecutorService maintenance,
         ScheduledExecutorService sampler,
+        ScheduledExecutorService schedules,
         ExecutorService search,
         ScheduledExecutorService tail,
         ScheduledExecutorService repair,
@@ -69,6 +71,7 @@ public record BrokerThreads(
                 new ReadPool(deliveryThreads, named("mq-delivery"), largeReads),
                 maintenance,
                 Executors.newSingleThreadScheduledExecutor(named("mq-sampler")),
+                Executors.newSingleThreadScheduledExecutor(named("mq-schedules")),
                 new ReadPool(SEARCH_THREADS, named("mq-search"), largeReads),
                 Executors.newSingleThreadScheduledExecutor(named("mq-tail")),
                 Executors.newSingleThreadScheduledExecutor(named("mq-repair")),
@@ -88,11 +91,12 @@ public record BrokerThreads(
     }
 
     /**
-     * Stops the maintenance, cleaner, sampler, search and tail threads. Running tasks may finish, but periodic tasks are not
+     * Stops the schedule, maintenance, cleaner, sampler, search and tail threads. Running tasks may finish, but periodic tasks are not
      * repeated.
      */
     public void stopMaintenance() {
         repair.shutdown();
+        stop(schedules);
         stop(maintenance);
         stop(cleaner);
         stop(sampler);

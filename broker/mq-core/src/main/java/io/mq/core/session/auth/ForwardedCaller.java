@@ -12,6 +12,8 @@ import java.util.TreeSet;
  * themselves are not forwarded. The receiving node trusts the header only from other nodes, and authorizes the call
  * itself.
  *
+ * <p>Schedules store their owners in this encoding, so every existing form must stay readable.
+ *
  * @param address the network address of the original caller
  */
 public record ForwardedCaller(Identity identity, String address) {

@@ -1,0 +1,2 @@
+/** The commands of repeating schedules. */
+package io.mq.core.command.schedule;

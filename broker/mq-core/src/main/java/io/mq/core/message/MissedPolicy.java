@@ -1,0 +1,8 @@
+package io.mq.core.message;
+
+/** How many of the occurrences that a schedule has missed are published afterwards. */
+public enum MissedPolicy {
+    /** The latest one. */
+    ONE,
+    NONE
+}

@@ -1,0 +1,56 @@
+package io.mq.core.message;
+
+import io.mq.batch.RecordBatch;
+import java.nio.ByteBuffer;
+
+/**
+ * The declaration of a repeating schedule.
+ *
+ * @param templateBytes a batch with the message. If encryption is enabled, it is encrypted as if for the topic's partition 0.
+ */
+public record Schedule(
+        ScheduleKey key, Timing timing, MissedPolicy missed, ScheduleOwner owner, ByteBuffer templateBytes) {
+
+    /** Covers the stored rows, and the leader's plan with its parsed timing. */
+    private static final int OVERHEAD_BYTES = 1000;
+
+    /** A term such as {@code 1W} becomes two objects. */
+    private static final int CRON_CHAR_BYTES = 16;
+
+    public RecordBatch template() {
+        return RecordBatch.wrap(templateBytes.duplicate());
+    }
+
+    public Schedule withTemplate(RecordBatch other) {
+        return new Schedule(key, timing, missed, owner, other.bytes());
+    }
+
+    public int heapBytes() {
+        return OVERHEAD_BYTES
+                + key.name().length()
+                + timing.cron().length() * CRON_CHAR_BYTES
+                + owner.user().length()
+                + owner.identity().length()
+                + templateBytes.remaining();
+    }
+
+    /** Returns the size of the template if it is unencrypted, and otherwise 0. */
+    public int plainBytes() {
+        return template().isEncrypted() ? 0 : templateBytes.remaining();
+    }
+
+    /** Writes everything but the key. */
+    public void pack(Packer out) {
+        out.add(timing.cron()).add(timing.zone()).add(timing.interval()).add(missed);
+        out.add(owner.user()).add(owner.identity()).add(templateBytes.duplicate());
+    }
+
+    public static Schedule unpack(ScheduleKey key, Unpacker in) {
+        return new Schedule(
+                key,
+                new Timing(in.nextText(), in.nextText(), in.nextDuration()),
+                in.nextOf(MissedPolicy.values()),
+                new ScheduleOwner(in.nextText(), in.nextText()),
+                ByteBuffer.wrap(in.nextBytes()));
+    }
+}

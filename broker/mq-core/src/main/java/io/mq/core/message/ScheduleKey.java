@@ -1,0 +1,18 @@
+package io.mq.core.message;
+
+/** Identifies a repeating schedule. A single scheduled message has a {@link ScheduleId} instead. */
+public record ScheduleKey(int topicId, String name) implements Comparable<ScheduleKey> {
+
+    @Override
+    public int compareTo(ScheduleKey other) {
+        return topicId == other.topicId ? name.compareTo(other.name) : Integer.compare(topicId, other.topicId);
+    }
+
+    public Packer pack(Packer out) {
+        return out.add(topicId).add(name);
+    }
+
+    public static ScheduleKey unpack(Unpacker in) {
+        return new ScheduleKey(in.nextInt(), in.nextText());
+    }
+}

@@ -1,0 +1,86 @@
+package io.mq.core.session;
+
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.broker.publish.Published;
+import io.mq.core.broker.schedule.Declared;
+import io.mq.core.broker.schedule.ScheduleDescription;
+import io.mq.core.broker.schedule.ScheduleRequest;
+import io.mq.core.broker.schedule.Schedules;
+import io.mq.core.broker.topic.Page;
+import io.mq.core.message.Names;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The part of a {@link Session} that manages repeating schedules. Every change needs {@code publish} on the topic. */
+public final class RepeatingSession {
+
+    private final Session session;
+    private final Schedules schedules;
+    private final Authorizer authorizer;
+
+    RepeatingSession(Session session, Schedules schedules) {
+        this.session = session;
+        this.schedules = schedules;
+        this.authorizer = session.authorizer();
+    }
+
+    /** Creates or changes a schedule, and makes the caller its owner. */
+    public CompletableFuture<Declared> declare(ScheduleRequest request) {
+        return change(
+                "declare",
+                request.topic(),
+                request.name(),
+                () -> schedules.declare(request, ScheduleOwners.of(authorizer)));
+    }
+
+    /** The result has the message if the caller may consume the topic, or is the owner and may publish to it. */
+    public CompletableFuture<ScheduleDescription> get(String topic, String name) {
+        authorizer.requireVisible(Kind.TOPIC, topic);
+        return schedules.get(
+                topic,
+                name,
+                owner -> authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic)
+                        || (owner.user().equals(session.userName())
+                                && authorizer.allows(Operation.PUBLISH, Kind.TOPIC, topic)));
+    }
+
+    /** Lists the schedules of one topic, or of all topics that the caller sees. */
+    public CompletableFuture<Page<ScheduleDescription>> list(Optional<String> topic, Page.Request page) {
+        authorizer.requireUser();
+        topic.ifPresent(name -> authorizer.requireVisible(Kind.TOPIC, name));
+        return schedules.list(topic, name -> authorizer.sees(Kind.TOPIC, name), page);
+    }
+
+    public CompletableFuture<ScheduleDescription> pause(String topic, String name) {
+        return change("pause", topic, name, () -> schedules.setPaused(topic, name, true));
+    }
+
+    public CompletableFuture<ScheduleDescription> resume(String topic, String name) {
+        return change("resume", topic, name, () -> schedules.setPaused(topic, name, false));
+    }
+
+    /** Publishes the schedule's message as the caller, even if the schedule is paused. Not idempotent. */
+    public CompletableFuture<Published> runNow(String topic, String name) {
+        return change("run", topic, name, () -> schedules.manualRun(topic, name).thenCompose(session::publish));
+    }
+
+    public CompletableFuture<Void> delete(String topic, String name) {
+        return change("delete", topic, name, () -> schedules.delete(topic, name));
+    }
+
+    private <T> CompletableFuture<T> change(
+            String verb, String topic, String name, Supplier<CompletableFuture<T>> change) {
+        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic, verb + " a schedule");
+        // Keeps arbitrary input out of the audit log.
+        Names.requireValid("name", name, Names.CHARS_MAX);
+        return session.trail()
+                .change(
+                        authorizer.caller().name(),
+                        verb + "-schedule",
+                        "%s (%s)".formatted(Resource.topic(topic), name),
+                        change);
+    }
+}

@@ -1,0 +1,79 @@
+package io.mq.core.session;
+
+import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.Caller;
+import io.mq.core.access.Operation;
+import io.mq.core.access.Quota;
+import io.mq.core.access.Resource;
+import io.mq.core.access.SignIn;
+import io.mq.core.broker.schedule.OwnerAccess;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.ScheduleOwner;
+import io.mq.core.session.auth.ForwardedCaller;
+import io.mq.core.session.auth.Identity;
+import io.mq.core.session.quota.Accounts;
+import io.mq.core.session.quota.Usage;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/** Checks the owners of schedules as if they published each occurrence themselves. Thread-safe. */
+final class ScheduleOwners implements OwnerAccess {
+
+    private static final Instant NEVER = Instant.ofEpochMilli(Long.MAX_VALUE);
+
+    private final SignIn mode;
+    private final AccessPolicy policy;
+    private final Accounts accounts;
+    private final InstantSource clock;
+
+    ScheduleOwners(SignIn mode, AccessPolicy policy, Accounts accounts, InstantSource clock) {
+        this.mode = mode;
+        this.policy = policy;
+        this.accounts = accounts;
+        this.clock = clock;
+    }
+
+    /** Passwords, JWTs and certificates are replaced routinely, so a schedule outlives them. It ends with an API token. */
+    static ScheduleOwner of(Authorizer authorizer) {
+        Identity identity = authorizer.identity();
+        if (identity instanceof Identity.Named named) {
+            identity = new Identity.Named(named.name(), named.roles(), NEVER);
+        } else if (identity instanceof Identity.Certified certified) {
+            identity = new Identity.Certified(certified.name(), NEVER);
+        }
+        return new ScheduleOwner(authorizer.caller().name(), ForwardedCaller.encode(identity, ""));
+    }
+
+    @Override
+    public Grant authorize(ScheduleOwner owner, String topic) {
+        boolean isAnonymous = owner.user().isEmpty();
+        if (mode == SignIn.OFF || (isAnonymous && mode == SignIn.OPTIONAL)) {
+            return bytes -> {};
+        }
+        if (isAnonymous) {
+            throw refusal("it was declared without signing in, which is now required");
+        }
+        Caller caller = ForwardedCaller.decode(owner.identity())
+                .identity()
+                .caller(policy, clock.instant())
+                .orElseThrow(() ->
+                        refusal("the account or token of its owner '%s' is no longer valid".formatted(owner.user())));
+        if (!policy.permissionsOf(caller).allow(Operation.PUBLISH, Resource.Kind.TOPIC, topic)) {
+            throw refusal("its owner '%s' may no longer publish to the topic".formatted(owner.user()));
+        }
+        Optional<Quota> quota = policy.quotaOf(caller);
+        return bytes -> {
+            Usage usage = accounts.of(caller.name()).published();
+            usage.requireQuota(quota);
+            usage.add(1, bytes, quota);
+        };
+    }
+
+    private static BrokerException refusal(String cause) {
+        return BrokerException.of(
+                Reason.PERMISSION_DENIED,
+                cause + "; declare the schedule again as a user who may publish, or delete it");
+    }
+}

@@ -1,0 +1,2 @@
+/** The stored state of repeating schedules. */
+package io.mq.core.state.schedule;
