@@ -2,6 +2,7 @@ package io.mq.client;
 
 import com.google.protobuf.Timestamp;
 import io.mq.client.internal.support.Arguments;
+import io.mq.client.internal.support.RecordProtos;
 import io.mq.client.internal.support.Times;
 import io.mq.client.internal.worker.Lease;
 import io.mq.proto.SharedFields;
@@ -39,6 +40,39 @@ public final class LeasedMessage extends MessageContent {
         this.shared = shared;
         this.timestamp = timestamp;
         this.lease = (Lease) lease;
+    }
+
+    /** Returns a message for a listener's unit test: the first attempt at offset 0 of the topic {@code test}. */
+    public static LeasedMessage forTest(Message content) {
+        return forTest(content, "test", new MessagePlace(content.partition().orElse(0), 0), 1);
+    }
+
+    /**
+     * Returns a message for a listener's unit test. Its timestamp is the content's create time, or else the current
+     * time. No receiver or transaction can settle it.
+     *
+     * @throws IllegalArgumentException if the attempt is less than 1
+     */
+    public static LeasedMessage forTest(Message content, String topic, MessagePlace place, int attempt) {
+        Arguments.require(attempt > 0, "attempt is %d, expected 1 or more".formatted(attempt));
+        io.mq.proto.Record record = RecordProtos.toProto(content.record());
+        io.mq.proto.Message.Builder proto = io.mq.proto.Message.newBuilder()
+                .setMessageId("0-" + place.partition() + "-" + place.offset())
+                .setTopic(topic)
+                .setPartition(place.partition())
+                .setOffset(place.offset())
+                .setDeliveryAttempt(attempt)
+                .setTimestamp(Times.toProto(
+                        record.hasCreateTime() ? Instant.ofEpochMilli(record.getCreateTime()) : Instant.now()))
+                .setPayload(record.getPayload())
+                .setNullPayload(record.getNullPayload())
+                .putAllHeaders(record.getHeadersMap())
+                .addAllHeaderList(record.getHeaderListList());
+        if (record.hasKey()) {
+            proto.setKey(record.getKey());
+        }
+        content.record().createTimeMillis().ifPresent(proto::setCreateTime);
+        return new LeasedMessage(proto.build());
     }
 
     Lease lease() {
@@ -82,18 +116,17 @@ public final class LeasedMessage extends MessageContent {
     }
 
     /**
-     * Returns whether the worker has lost the lease, for example because the server refused to renew it. A long-running
-     * listener can check this and stop early, because the message can no longer be acknowledged.
+     * Returns whether the lease has ended: the server refused to renew it, no renewal was confirmed for a whole lease
+     * duration, or the group's time limit has passed. A long-running listener can check this and stop early.
+     *
+     * <p>Once this method has returned true, it always does, and the listener's normal return no longer acknowledges the
+     * message.
      */
     public boolean isLeaseLost() {
-        return leaseLost;
+        return leaseLost || (lease != null && lease.noticeLoss());
     }
 
-    /**
-     * Marks the lease as lost.
-     *
-     * @hidden for internal use only
-     */
+    /** Makes {@link #isLeaseLost} return true. Meant for a message from {@link #forTest}. */
     public void loseLease() {
         leaseLost = true;
     }

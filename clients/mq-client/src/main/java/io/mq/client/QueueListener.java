@@ -8,8 +8,9 @@ package io.mq.client;
 public interface QueueListener {
 
     /**
-     * Processes one message. Returning normally acknowledges it. This method runs on the worker's own threads and may
-     * block.
+     * Processes one message. Returning normally acknowledges it, unless the listener has seen
+     * {@link LeasedMessage#isLeaseLost} return true, or was interrupted at the group's time limit. This method runs on
+     * the worker's own threads and may block.
      *
      * @throws SettleException to nack, reject, park or release the message
      * @throws Exception any other exception nacks the message, with the exception's text as the reason. The message is

@@ -16,7 +16,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p><b>Delivery.</b> Delivery is at least once. A message whose ack was confirmed is never redelivered. Messages with
  * the same key are processed sequentially. If one of them is not acknowledged, the later ones return to the server
- * without using up an attempt. The worker renews its leases for as long as processing takes.
+ * without using up an attempt. The worker renews its leases for as long as processing takes, up to the group's time
+ * limit, at which it interrupts the listener. A message never runs twice at once in one worker: a redelivery gets the
+ * result of the listener that is still running.
  *
  * <p><b>Threads.</b> Thread-safe. The listener runs on the worker's own daemon threads.
  *

@@ -109,7 +109,8 @@ public record ReceiverConfig(
 
         /**
          * Leases ahead as many messages as the application polls in 125 ms, within these limits. A receiver that slows
-         * down returns the excess within about a second. A minimum of 0 turns prefetching off. Default: 100 to 2,000.
+         * down returns the excess within about a second. A minimum of 0 turns prefetching off, and so does a group with
+         * only one attempt, unless the limits are equal. Default: 100 to 2,000.
          */
         public Builder prefetch(int messagesMin, int messagesMax) {
             prefetch = messagesMin;

@@ -22,6 +22,7 @@ import java.util.OptionalInt;
  *     next message only after the previous one is settled.
  * @param settlementListener receives the result of each settlement
  * @param priorityOrder whether messages with a higher priority are leased first
+ * @param fixedPrefetch whether the worker also prefetches while it is idle, and in a group with only one attempt
  */
 public record WorkerConfig(
         String group,
@@ -33,7 +34,8 @@ public record WorkerConfig(
         Optional<Duration> lease,
         boolean keyRuns,
         SettlementListener settlementListener,
-        boolean priorityOrder) {
+        boolean priorityOrder,
+        boolean fixedPrefetch) {
 
     /**
      * The default prefetch per listener thread. It keeps a thread busy while settlements are in flight, without
@@ -50,6 +52,32 @@ public record WorkerConfig(
         require(
                 prefetch >= concurrency,
                 "prefetch is %d, expected at least the concurrency of %d".formatted(prefetch, concurrency));
+    }
+
+    /** Creates a configuration with a fixed prefetch. */
+    public WorkerConfig(
+            String group,
+            String topic,
+            Optional<String> consumerId,
+            StartFrom start,
+            int concurrency,
+            int prefetch,
+            Optional<Duration> lease,
+            boolean keyRuns,
+            SettlementListener settlementListener,
+            boolean priorityOrder) {
+        this(
+                group,
+                topic,
+                consumerId,
+                start,
+                concurrency,
+                prefetch,
+                lease,
+                keyRuns,
+                settlementListener,
+                priorityOrder,
+                true);
     }
 
     /** Creates a configuration without priority order. */
@@ -80,6 +108,7 @@ public record WorkerConfig(
         private StartFrom start = StartFrom.earliest();
         private int concurrency = 1;
         private OptionalInt prefetch = OptionalInt.empty();
+        private boolean fixedPrefetch;
         private Optional<Duration> lease = Optional.empty();
         private boolean keyRuns = true;
         private boolean priorityOrder;
@@ -109,11 +138,22 @@ public record WorkerConfig(
         }
 
         /**
-         * Sets the maximum number of messages that the worker holds, including those in progress. Default: ten times
-         * the concurrency.
+         * Sets the maximum number of messages that the worker holds, including those in progress. Default:
+         * {@linkplain #prefetchAtMost at most} ten times the concurrency.
          */
         public Builder prefetch(int messages) {
             prefetch = OptionalInt.of(messages);
+            fixedPrefetch = true;
+            return this;
+        }
+
+        /**
+         * Like {@link #prefetch}, but the worker asks for only one message per thread while it is idle, and in a group
+         * with only one attempt, where a crash dead-letters all that it holds.
+         */
+        public Builder prefetchAtMost(int messages) {
+            prefetch = OptionalInt.of(messages);
+            fixedPrefetch = false;
             return this;
         }
 
@@ -167,7 +207,8 @@ public record WorkerConfig(
                     lease,
                     keyRuns,
                     settlementListener,
-                    priorityOrder);
+                    priorityOrder,
+                    fixedPrefetch);
         }
     }
 }

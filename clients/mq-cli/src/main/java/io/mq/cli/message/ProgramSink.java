@@ -10,11 +10,11 @@ import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs a shell command for each message. The message is passed through standard input and environment variables, and is
@@ -49,7 +49,7 @@ public final class ProgramSink implements Sink {
      */
     private static final Duration SIGNAL_LAG = Duration.ofMillis(200);
 
-    /** How long a running command may continue after a stop request before it is killed. */
+    /** How long a running command may continue after a stop request or a lost lease before it is killed. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private final Shell shell;
@@ -70,11 +70,23 @@ public final class ProgramSink implements Sink {
 
     @Override
     public void accept(CliMessage message) {
-        int status = await(start(message));
+        accept(message, () -> false);
+    }
+
+    @Override
+    public void accept(CliMessage message, BooleanSupplier isLeaseLost) {
+        Process process = start(message);
+        if (!tryAwait(process, isLeaseLost)) {
+            shell.printStatus(
+                    "mq: message %s: stopping the command, because its lease was lost or reached the time limit"
+                            .formatted(message.place()));
+            new ProcessTree(process).terminate(GRACE);
+            return;
+        }
+        int status = process.exitValue();
         if (status == 0) {
             return;
         }
-        shell.stop().awaitRequest(SIGNAL_LAG);
         shell.stop().check();
         if (NOT_RUN.contains(status)) {
             throw ExitException.failed("the --exec command cannot be run (exit status " + status + ")");
@@ -129,25 +141,29 @@ public final class ProgramSink implements Sink {
         }
     }
 
-    private int await(Process process) {
+    /** Waits for the command to exit. Returns false if the lease ends first. */
+    private boolean tryAwait(Process process, BooleanSupplier isLeaseLost) {
         try {
             while (!process.waitFor(SIGNAL_LAG.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (isLeaseLost.getAsBoolean()) {
+                    return false;
+                }
                 if (shell.stop().isRequested() && !process.waitFor(GRACE.toMillis(), TimeUnit.MILLISECONDS)) {
-                    kill(process);
+                    new ProcessTree(process).kill();
                 }
             }
-            return process.exitValue();
+            if (process.exitValue() != 0) {
+                // StopRequest.awaitRequest would mistake the time limit's interrupt for a stop request.
+                Thread.sleep(SIGNAL_LAG.toMillis());
+            }
+            return true;
         } catch (InterruptedException e) {
-            kill(process);
+            if (isLeaseLost.getAsBoolean()) {
+                return false;
+            }
+            new ProcessTree(process).kill();
             Thread.currentThread().interrupt();
             throw ExitException.failed("stopped");
         }
-    }
-
-    /** Kills the shell before its children. Otherwise the shell could run its next command and report success. */
-    private static void kill(Process process) {
-        List<ProcessHandle> descendants = process.descendants().toList();
-        process.toHandle().destroyForcibly();
-        descendants.forEach(ProcessHandle::destroyForcibly);
     }
 }

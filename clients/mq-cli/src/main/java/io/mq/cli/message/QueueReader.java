@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -70,17 +72,39 @@ public final class QueueReader {
     /** Consumes until a stop condition is met, and returns the number of messages acknowledged. */
     public long read(RestClient rest, int concurrency, boolean isByPriority) {
         turns.release(concurrency);
-        return Grpc.with(rest, client -> {
-            shell.stop().watch();
-            spec.topics().forEach(topic -> startWorker(client, topic, concurrency, isByPriority));
-            try {
-                awaitEnd(rest);
-                return acknowledged.get();
-            } catch (ExitException e) {
-                throw e.withOutcome("%s acknowledged, the others stay in group '%s'"
-                        .formatted(Units.count(acknowledged.get(), "message"), group));
+        // Commands of several topics wait for a shared thread. Waiting inside the listener would use up their time
+        // limit.
+        boolean sharesThreads = sink.isSlow() && spec.topics().size() > 1;
+        ExecutorService threads = Executors.newFixedThreadPool(concurrency);
+        HoldReports holds = new HoldReports(group, shell::printStatus);
+        if (!spec.exitsAtEnd()) {
+            // Otherwise DrainWatch reports them.
+            holds.start();
+        }
+        try {
+            return Grpc.with(rest, options -> sharesThreads ? options.executor(threads) : options, client -> {
+                shell.stop().watch();
+                spec.topics().forEach(topic -> startWorker(client, topic, concurrency, isByPriority));
+                return awaitAcknowledged(rest);
+            });
+        } finally {
+            holds.close();
+            threads.shutdown();
+            if (sink.isSlow()) {
+                // After a fatal error, commands are still being stopped, and must not outlive mq.
+                turns.acquireUninterruptibly(concurrency);
             }
-        });
+        }
+    }
+
+    private long awaitAcknowledged(RestClient rest) {
+        try {
+            awaitEnd(rest);
+            return acknowledged.get();
+        } catch (ExitException e) {
+            throw e.withOutcome("%s acknowledged, the others stay in group '%s'"
+                    .formatted(Units.count(acknowledged.get(), "message"), group));
+        }
     }
 
     private void startWorker(MqClient client, String topic, int concurrency, boolean isByPriority) {
@@ -88,7 +112,8 @@ public final class QueueReader {
                 .start(spec.from().toStart())
                 .concurrency(concurrency)
                 .priorityOrder(isByPriority)
-                .prefetch(sink.isSlow() ? concurrency : (int) Math.min(QUICK_PREFETCH, spec.messagesMax()))
+                .keyRuns(!sink.isSlow())
+                .prefetchAtMost(sink.isSlow() ? concurrency : (int) Math.min(QUICK_PREFETCH, spec.messagesMax()))
                 .settlementListener(this::onSettled)
                 .build();
         CompletableFuture<QueueWorker> opened = new CompletableFuture<>();
@@ -140,7 +165,7 @@ public final class QueueReader {
         }
         running.incrementAndGet();
         try {
-            sink.accept(CliMessage.of(message));
+            sink.accept(CliMessage.of(message), message::isLeaseLost);
             sink.flush();
         } catch (FailedMessageException e) {
             shell.printStatus("mq: " + e.getMessage());

@@ -1,5 +1,7 @@
 package io.mq.cli.message;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * A destination for consumed messages.
  *
@@ -13,6 +15,11 @@ package io.mq.cli.message;
 public interface Sink {
 
     void accept(CliMessage message);
+
+    /** Accepts a leased message. The sink may return early after it has seen that the lease is lost. */
+    default void accept(CliMessage message, BooleanSupplier isLeaseLost) {
+        accept(message);
+    }
 
     default void flush() {}
 

@@ -7,6 +7,7 @@ import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
@@ -36,6 +37,11 @@ public final class Grpc {
 
     /** Runs {@code work} with a gRPC client that uses the same node and credentials as {@code rest}, then closes it. */
     public static <T> T with(RestClient rest, Function<MqClient, T> work) {
+        return with(rest, UnaryOperator.identity(), work);
+    }
+
+    /** Like {@link #with(RestClient, Function)}, with further options for the client. */
+    public static <T> T with(RestClient rest, UnaryOperator<MqClient.Builder> options, Function<MqClient, T> work) {
         // Silence the client, which would log stack traces for errors that the command reports in one line.
         Logger.getLogger("").setLevel(Level.SEVERE);
         Target target = rest.target();
@@ -49,7 +55,7 @@ public final class Grpc {
         target.credentials()
                 .ifPresent(who -> who.user()
                         .ifPresentOrElse(name -> builder.user(name, who.secret()), () -> builder.token(who.secret())));
-        try (MqClient client = builder.build()) {
+        try (MqClient client = options.apply(builder).build()) {
             return work.apply(client);
         } catch (MqException e) {
             if (e.code() == Code.DATA_LOSS) {

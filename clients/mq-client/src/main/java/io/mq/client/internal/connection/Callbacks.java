@@ -6,6 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -125,8 +126,8 @@ public final class Callbacks {
         if (listenerExecutor != null) {
             return new WorkerThreads(supplied(concurrency, isStopped), true, () -> {});
         }
-        ExecutorService threads = pools.upTo(concurrency, "mq-client-worker");
-        return new WorkerThreads(threads, false, threads::shutdown);
+        ThreadPoolExecutor threads = pools.upTo(concurrency, "mq-client-worker");
+        return new WorkerThreads(new GrowingPool(threads, pooled(1)), false, threads::shutdown);
     }
 
     private Executor supplied(int tasksMax, BooleanSupplier isStopped) {

@@ -195,7 +195,10 @@ public final class LeaderWatch {
             backoff.reset();
             Duration nextWithin = Times.of(leader.getNextWithin());
             if (!nextWithin.isZero()) {
-                timer = loop.after(nextWithin.multipliedBy(MISSED_HEARTBEATS_MAX), LeaderWatch.this::moveToNextServer);
+                // Wait in two steps, so that a process that was paused reads the waiting updates before it gives up.
+                timer = loop.after(
+                        nextWithin.multipliedBy(MISSED_HEARTBEATS_MAX - 1L),
+                        () -> timer = loop.after(nextWithin, LeaderWatch.this::moveToNextServer));
             }
             checkLeaders(leader);
             routes.updateLeaders(leader);

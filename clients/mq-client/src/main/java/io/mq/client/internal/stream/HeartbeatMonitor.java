@@ -14,7 +14,9 @@ public final class HeartbeatMonitor {
     private final ClientLoop loop;
     private final ReconnectingStream<?> stream;
     private ClientLoop.Timer timer = () -> {};
-    private long lastMessageNanos;
+
+    /** Counts checks rather than time, so that a pause of this process does not look like a silent server. */
+    private int checksSinceMessage;
 
     /**
      * Creates a monitor that is not running yet.
@@ -31,7 +33,7 @@ public final class HeartbeatMonitor {
         Duration interval = Times.of(ready.getHeartbeatInterval());
         if (!interval.isZero()) {
             timer = loop.every(interval, () -> {
-                if (System.nanoTime() - lastMessageNanos > MISSED_HEARTBEATS_MAX * interval.toNanos()) {
+                if (++checksSinceMessage > MISSED_HEARTBEATS_MAX) {
                     stream.restart("the server stopped sending heartbeats");
                 }
             });
@@ -39,7 +41,7 @@ public final class HeartbeatMonitor {
     }
 
     public void onMessageReceived() {
-        lastMessageNanos = System.nanoTime();
+        checksSinceMessage = 0;
     }
 
     public void stop() {

@@ -5,6 +5,7 @@ import io.mq.client.DeliveryState;
 import io.mq.client.MqException;
 import io.mq.client.SettleException;
 import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.stream.ConsumeCall;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.ReceiveResponse;
 import io.mq.proto.Settlement;
@@ -35,6 +36,7 @@ final class HeldLeases implements Settler.Owner {
     private final Set<Lease> held = new LinkedHashSet<>();
 
     private long arrived;
+    private long withoutSettlementSent;
 
     /**
      * The number given to the first lease that arrives after the latest disconnect. Leases with lower numbers came from
@@ -56,7 +58,8 @@ final class HeldLeases implements Settler.Owner {
                 arrived,
                 leased.hasShared() ? leased.getShared() : null,
                 Times.of(leased.getLease()),
-                System.nanoTime());
+                System.nanoTime(),
+                Times.of(leased.getTimeLimit()).toNanos());
         List<Lease> received = new ArrayList<>(leased.getMessagesCount());
         Timestamp timestamp = Timestamp.getDefaultInstance();
         for (io.mq.proto.Message message : leased.getMessagesList()) {
@@ -65,7 +68,36 @@ final class HeldLeases implements Settler.Owner {
             received.add(new Lease(session, message, timestamp, arrived++, response));
         }
         held.addAll(received);
+        withoutSettlementSent += received.size();
         return received;
+    }
+
+    /** Sends the queued settlements and renewals. */
+    void send(ConsumeCall call) {
+        int sent = settler.send(call);
+        withoutSettlementSent -= sent;
+    }
+
+    /** Replaces a job's lease with a newer one of the same message. Returns false if that has been dropped. */
+    boolean tryJoin(Job job, Lease redelivery) {
+        if (!redelivery.tryClaim()) {
+            return false;
+        }
+        remove(job.lease());
+        job.takeOver(redelivery);
+        return true;
+    }
+
+    private boolean remove(Lease lease) {
+        if (!lease.settlementSent) {
+            lease.settlementSent = true;
+            withoutSettlementSent--;
+        }
+        return held.remove(lease);
+    }
+
+    Iterable<Lease> all() {
+        return held;
     }
 
     /** Queues the settlement of a message that the application has finished. */
@@ -121,7 +153,8 @@ final class HeldLeases implements Settler.Owner {
     }
 
     private Stream<Lease> renewable() {
-        return held.stream().filter(lease -> lease.settlement == null && !lease.message.isLeaseLost());
+        long now = System.nanoTime();
+        return held.stream().filter(lease -> lease.settlement == null && lease.isRenewable(now));
     }
 
     @Override
@@ -136,17 +169,17 @@ final class HeldLeases implements Settler.Owner {
         if (lease.isTransacted()) {
             return;
         }
-        lease.message.loseLease();
+        lease.refused();
         dropFrom(lease);
         session.onLost(lease);
     }
 
     @Override
     public void settled(Lease lease, DeliveryState state, MqException failure) {
-        held.remove(lease);
-        if (!lease.wasStarted()) {
+        if (!remove(lease) || !lease.wasStarted()) {
             return;
         }
+        lease.isSettled = failure == null;
         if (failure != null) {
             dropFrom(lease);
             session.onLost(lease);
@@ -160,8 +193,9 @@ final class HeldLeases implements Settler.Owner {
      * passed to the listener. This preserves key order after a failure: the later messages must not be processed before
      * the failed message is redelivered.
      */
-    private void dropFrom(Lease first) {
-        for (Lease lease = first; lease != null; lease = lease.successor) {
+    void dropFrom(Lease first) {
+        for (Lease lease = first; lease != null && !lease.isRunDropped; lease = lease.successor) {
+            lease.isRunDropped = true;
             drop(lease);
         }
     }
@@ -190,15 +224,14 @@ final class HeldLeases implements Settler.Owner {
      * renewed.
      */
     void interrupted() {
-        long now = System.nanoTime();
         firstOfStream = arrived;
-        held.forEach(lease -> lease.markUnconfirmed(now));
+        held.forEach(Lease::markUnconfirmed);
         settler.interrupted();
     }
 
     /** Returns the number of leases that count towards the prefetch limit. */
     long countWithoutSettlementSent() {
-        return held.stream().filter(lease -> !lease.settlementSent).count();
+        return withoutSettlementSent;
     }
 
     boolean isEmpty() {
@@ -210,7 +243,7 @@ final class HeldLeases implements Settler.Owner {
         settler.interrupted();
         dropAllUnstarted();
         for (Lease lease : List.copyOf(held)) {
-            lease.message.loseLease();
+            lease.refused();
             settled(lease, null, why);
         }
     }

@@ -44,8 +44,32 @@ public final class Lease {
      *
      * @param firstNumber the {@link #number} of the first lease
      * @param shared null unless the response is compact
+     * @param timeLimitNanos 0 if the group has no time limit
      */
-    record Response(long firstNumber, SharedFields shared, Duration leaseDuration, long arrivedNanos) {}
+    record Response(
+            long firstNumber, SharedFields shared, Duration leaseDuration, long arrivedNanos, long timeLimitNanos) {
+
+        boolean hasTimeLimit() {
+            return timeLimitNanos > 0;
+        }
+
+        long limitNanos() {
+            return arrivedNanos + timeLimitNanos;
+        }
+
+        /** The time limit counts from the delivery, so a message may spend only a tenth of it waiting. */
+        long startByNanos() {
+            return arrivedNanos + timeLimitNanos / 10;
+        }
+
+        boolean isOverTimeLimit(long nowNanos) {
+            return hasTimeLimit() && nowNanos - limitNanos() >= 0;
+        }
+
+        boolean isTooLateToStart(long nowNanos) {
+            return hasTimeLimit() && nowNanos - startByNanos() >= 0;
+        }
+    }
 
     final WorkerSession session;
     final LeasedMessage message;
@@ -63,6 +87,15 @@ public final class Lease {
      * there is none. Set before any listener thread sees this lease.
      */
     Lease successor;
+
+    /** Whether the unstarted leases from this one on have been dropped, so that a long run is walked only once. */
+    boolean isRunDropped;
+
+    /** Replaced only if this lease joins an earlier job, in which case the application never sees its message. */
+    Job job = new Job(this);
+
+    /** The job of an earlier delivery of the message, until {@link Redeliveries} has dealt with it. Usually null. */
+    Job earlier;
 
     /** The settlement to send, without the lease token. Null until the message is finished or dropped. */
     Settlement settlement;
@@ -94,6 +127,14 @@ public final class Lease {
 
     /** The {@link System#nanoTime} until which the lease is assumed to be valid. */
     private long endNanos;
+
+    /** Whether a stream was lost since the last renewal, so that the server may have shortened the lease. */
+    private boolean isUnconfirmed;
+
+    private boolean isRefused;
+
+    /** Whether the server has confirmed the settlement, after which the lease cannot be lost. */
+    volatile boolean isSettled;
 
     Lease(WorkerSession session, io.mq.proto.Message leased, Timestamp timestamp, long number, Response response) {
         this.session = session;
@@ -132,10 +173,19 @@ public final class Lease {
 
     /** Returns the request to send for this lease: its settlement if there is one, and otherwise a renewal. */
     Settlement.Builder toSettlement() {
-        Settlement.Builder request = settlement == null
-                ? Settlement.newBuilder().setAction(Action.RENEW).setDelay(Times.toProto(response.leaseDuration))
-                : settlement.toBuilder();
-        return request.setToken(token());
+        return settlement == null ? toRenewal() : settlement.toBuilder().setToken(token());
+    }
+
+    Settlement.Builder toRenewal() {
+        return Settlement.newBuilder()
+                .setAction(Action.RENEW)
+                .setDelay(Times.toProto(response.leaseDuration))
+                .setToken(token());
+    }
+
+    /** Returns whether the lease may have expired, but a renewal could revive it. */
+    synchronized boolean mayNeedRevival(long nowNanos) {
+        return isRenewable(nowNanos) && (isUnconfirmed || nowNanos - endNanos >= 0);
     }
 
     /** Returns whether one ack range can cover the previous lease and this one. */
@@ -156,14 +206,43 @@ public final class Lease {
     }
 
     boolean isTransacted() {
-        return enlistment == Enlistment.TRANSACTED;
+        return job.first.enlistment == Enlistment.TRANSACTED;
+    }
+
+    /** Tells the application whether its lease is lost. Thread-safe. */
+    public boolean noticeLoss() {
+        return job.noticeLoss(System.nanoTime());
+    }
+
+    synchronized boolean isLost(long nowNanos) {
+        return !isSettled && (isRefused || nowNanos - endNanos >= 0 || job.first.response.isOverTimeLimit(nowNanos));
+    }
+
+    /** A lease that has only expired is renewable, because the server revives it unless it was leased again. */
+    synchronized boolean isRenewable(long nowNanos) {
+        return !isRefused && !response.isOverTimeLimit(nowNanos);
+    }
+
+    /** Records that the lease's token can no longer be renewed. */
+    synchronized void refused() {
+        isRefused = true;
+    }
+
+    /** Marks the lease as started without the listener. Returns false if it has been dropped. */
+    synchronized boolean tryClaim() {
+        if (phase != Phase.WAITING) {
+            return false;
+        }
+        phase = Phase.BEGUN;
+        return true;
     }
 
     synchronized boolean tryStart(long nowNanos) {
         if (phase != Phase.WAITING) {
             return false;
         }
-        phase = nowNanos - endNanos < 0 ? Phase.BEGUN : Phase.IN_DOUBT;
+        boolean isValid = !isUnconfirmed && nowNanos - endNanos < 0 && !response.isTooLateToStart(nowNanos);
+        phase = isValid ? Phase.BEGUN : Phase.IN_DOUBT;
         return phase == Phase.BEGUN;
     }
 
@@ -186,12 +265,12 @@ public final class Lease {
      * Returns true once a third of the lease has elapsed. Renewing that early leaves time to retry a failed renewal.
      */
     synchronized boolean isRenewalDue(long nowNanos) {
-        return endNanos - nowNanos < response.leaseDuration.toNanos() / 3 * 2;
+        return isUnconfirmed || endNanos - nowNanos < response.leaseDuration.toNanos() / 3 * 2;
     }
 
-    /** Treats the lease as expired until it is renewed, because the server shortens leases after a disconnect. */
-    synchronized void markUnconfirmed(long nowNanos) {
-        endNanos = nowNanos;
+    /** Withholds the message until its lease is renewed, because the server shortens leases after a disconnect. */
+    synchronized void markUnconfirmed() {
+        isUnconfirmed = true;
     }
 
     /**
@@ -199,6 +278,7 @@ public final class Lease {
      * submitted to the listener again.
      */
     synchronized boolean renewed(long askedNanos) {
+        isUnconfirmed = false;
         endNanos = askedNanos + response.leaseDuration.toNanos();
         if (phase != Phase.IN_DOUBT) {
             return false;

@@ -8,12 +8,15 @@ import io.mq.client.SettlementListener;
 import io.mq.client.WorkerConfig;
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.stream.ConsumeCall;
 import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Reasons;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeReady;
 import io.mq.proto.Credit;
 import io.mq.proto.ReceiveResponse;
+import io.mq.proto.Settlement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,19 +35,18 @@ import java.util.Map;
  */
 public final class ListenerSession extends WorkerSession {
 
-    /** An effectively unlimited byte credit. A worker limits only the number of messages. */
-    private static final long CREDIT_BYTES = Long.MAX_VALUE / 4;
-
     private record Key(int partition, ByteString bytes) {}
 
-    private final int prefetch;
+    private final WorkerCredit credit;
+    private final Redeliveries redeliveries = new Redeliveries(leases);
     private final ListenerThreads threads;
     private final SettlementReports reports;
+    private ClientLoop.Timer idleCheck = () -> {};
 
     public ListenerSession(
             WorkerConfig config, QueueListener listener, SettlementListener settlements, Connection connection) {
         super(init(config), connection);
-        this.prefetch = config.prefetch();
+        this.credit = new WorkerCredit(config);
         this.threads = new ListenerThreads(
                 listener,
                 config.concurrency(),
@@ -67,7 +69,17 @@ public final class ListenerSession extends WorkerSession {
 
     @Override
     void onOpened(ConsumeReady ready) {
-        giveCredit(prefetch - leases.countWithoutSettlementSent(), CREDIT_BYTES);
+        credit.onOpened(ready);
+        idleCheck.cancel();
+        idleCheck = connection.loop().every(WorkerCredit.IDLE_PERIOD, () -> {
+            credit.endPeriod();
+            advance();
+        });
+    }
+
+    @Override
+    void onDrained() {
+        credit.onDrained();
     }
 
     @Override
@@ -85,10 +97,19 @@ public final class ListenerSession extends WorkerSession {
                 before.successor = lease;
             }
         }
-        threads.submit(firsts);
-        if (closing) {
+        redeliveries.match(arrived);
+        firsts.replaceAll(redeliveries::admit);
+        firsts.removeIf(first -> first == null);
+        if (credit.onLeased(arrived.size(), response.getMaxAttempts()) || closing) {
             leases.dropAllUnstarted();
         }
+        threads.submit(firsts);
+    }
+
+    @Override
+    void onStale(List<Lease> stale) {
+        credit.setSlow(true);
+        stale.forEach(leases::dropFrom);
     }
 
     @Override
@@ -98,7 +119,13 @@ public final class ListenerSession extends WorkerSession {
 
     @Override
     void onSettled(Lease lease, DeliveryState state, MqException failure) {
-        reports.add(lease.message, state, failure);
+        if (failure != null && lease.hasAck() && failure.reason().equals(Reasons.LEASE_LOST)) {
+            redeliveries.onAckRefused(lease);
+        }
+        if (!lease.job.isReported) {
+            lease.job.isReported = true;
+            reports.add(lease.job.first.message, state, failure);
+        }
     }
 
     @Override
@@ -106,18 +133,11 @@ public final class ListenerSession extends WorkerSession {
         if (stream.isClosed()) {
             return;
         }
-        int transacted = 0;
         for (ListenerThreads.Finished finished : threads.takeFinished()) {
-            if (finished.lease().isTransacted()) {
-                leases.removeTransacted(finished.lease());
-                transacted++;
-            } else {
-                leases.settle(finished.lease(), finished.settlement());
-            }
+            onFinished(finished.lease().job, finished.settlement());
         }
         if (stream.isOpen()) {
-            int freed = transacted + leases.settler().send(stream.currentCall());
-            giveCredit(freed, 0);
+            send(stream.currentCall());
         }
         reports.flush();
         if (closing && leases.isEmpty()) {
@@ -125,13 +145,44 @@ public final class ListenerSession extends WorkerSession {
         }
     }
 
-    private void giveCredit(long messages, long bytes) {
-        if (!closing && stream.isOpen() && (messages > 0 || bytes > 0)) {
-            stream.currentCall()
-                    .send(Credit.newBuilder()
-                            .setMessages(messages)
-                            .setBytes(bytes)
-                            .build());
+    private void onFinished(Job job, Settlement settlement) {
+        Lease lease = job.lease();
+        job.isFinished = true;
+        if (lease.isTransacted()) {
+            leases.removeTransacted(lease);
+        } else {
+            leases.settle(lease, settlement);
+        }
+        if (credit.isSlow()) {
+            credit.setSlow(job.first.response.isTooLateToStart(System.nanoTime()));
+        }
+        if (!lease.equals(job.first) && !lease.isReturning()) {
+            // The listener's thread knows only the key run of the first lease.
+            resume(lease.successor);
+        }
+        resume(job.waiting);
+    }
+
+    private void resume(Lease head) {
+        Lease next = redeliveries.admit(head);
+        if (next != null) {
+            threads.submit(List.of(next));
+        }
+    }
+
+    private void send(ConsumeCall call) {
+        // Revoke first, or the surplus credit would bring released messages straight back.
+        if (!closing && credit.tryRevoke(leases.countWithoutSettlementSent())) {
+            call.send(Credit.newBuilder().setRevoke(true).build());
+            call.drain();
+        }
+        leases.send(call);
+        if (closing || !stream.isOpen() || leases.settler().isCatchingUp()) {
+            return;
+        }
+        Credit more = credit.take(leases.countWithoutSettlementSent());
+        if (more != null) {
+            call.send(more);
         }
     }
 
@@ -148,6 +199,7 @@ public final class ListenerSession extends WorkerSession {
 
     @Override
     void onShutDown(MqException why) {
+        idleCheck.cancel();
         threads.close();
         reports.afterAll(closing ? () -> ended.complete(null) : () -> ended.completeExceptionally(why));
     }

@@ -105,12 +105,10 @@ final class ListenerThreads {
     private void run(Lease first) {
         Lease lease = first;
         while (lease != null && !stopped && lease.tryStart(System.nanoTime())) {
-            Settlement settlement = afterTransaction(lease, work(lease.message));
+            Settlement settlement = afterTransaction(lease, lease.job.settlementFor(work(lease)));
             if (addFinished(new Finished(lease, settlement))) {
                 onFinished.run();
             }
-            // Clear any interrupt flag that the listener left set, so that it does not affect the next message.
-            Thread.interrupted();
             lease = settlement.getAction() == Action.ACK ? lease.successor : null;
         }
     }
@@ -124,15 +122,26 @@ final class ListenerThreads {
         };
     }
 
-    private Settlement work(LeasedMessage message) {
+    private Settlement work(Lease lease) {
         try {
-            listener.onMessage(message);
+            callListener(lease);
             return Lease.ACK;
         } catch (SettleException e) {
             return e.settlement();
         } catch (Throwable e) {
             // Catch Errors too. Without a settlement, the message's lease would be renewed forever.
-            return SettleException.nack(logAndDescribe(message, e)).settlement();
+            return SettleException.nack(logAndDescribe(lease.message, e)).settlement();
+        }
+    }
+
+    private void callListener(Lease lease) throws Exception {
+        lease.job.enter();
+        try {
+            listener.onMessage(lease.message);
+        } finally {
+            lease.job.leave();
+            // Clear the interrupt flag, so that it affects neither the logging nor the next message.
+            Thread.interrupted();
         }
     }
 

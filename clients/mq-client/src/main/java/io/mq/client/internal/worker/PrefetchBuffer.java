@@ -130,6 +130,10 @@ final class PrefetchBuffer {
         window.setMayGrow(mayGrow);
     }
 
+    synchronized void setMaxAttempts(int maxAttempts) {
+        window.setMaxAttempts(maxAttempts);
+    }
+
     synchronized boolean isMeasuring() {
         return window.isMeasuring();
     }

@@ -22,6 +22,7 @@ final class PrefetchWindow {
     private long polledInLastPeriod;
     private int pollsUntilPrefetch;
     private boolean mayGrow = true;
+    private boolean isOff;
 
     PrefetchWindow(int min, int max) {
         this.min = min;
@@ -38,8 +39,13 @@ final class PrefetchWindow {
         this.mayGrow = mayGrow;
     }
 
+    /** With one attempt, a crash dead-letters every prefetched message, so only a fixed window stays open. */
+    void setMaxAttempts(int maxAttempts) {
+        isOff = maxAttempts == 1 && min < max;
+    }
+
     int size() {
-        if (pollsUntilPrefetch > 0) {
+        if (isOff || pollsUntilPrefetch > 0) {
             return 0;
         }
         long wanted = mayGrow ? Math.max(polled, polledInLastPeriod) / WINDOWS_PER_PERIOD : min;
@@ -60,6 +66,6 @@ final class PrefetchWindow {
     long endPeriod() {
         polledInLastPeriod = polled;
         polled = 0;
-        return Math.max(min, polledInLastPeriod);
+        return isOff ? 1 : Math.max(min, polledInLastPeriod);
     }
 }

@@ -323,6 +323,7 @@ public final class ReceiverSession extends WorkerSession {
     void onOpened(ConsumeReady ready) {
         serverAcceptsRevoke = ready.getAcceptsRevoke();
         buffer.setMayGrow(serverAcceptsRevoke);
+        buffer.setMaxAttempts(ready.getMaxAttempts());
         if (hasSelector) {
             startDrain(stream.currentCall(), 0);
         }
@@ -330,6 +331,7 @@ public final class ReceiverSession extends WorkerSession {
 
     @Override
     void onLeased(List<Lease> arrived, ReceiveResponse response) {
+        buffer.setMaxAttempts(response.getMaxAttempts());
         TransactedAcks.linkRedeliveries(leases, arrived);
         if (arrived.stream().anyMatch(lease -> lease.message.attempt() > 1)) {
             mayBeIsolated = true;
@@ -362,6 +364,13 @@ public final class ReceiverSession extends WorkerSession {
     }
 
     @Override
+    void onStale(List<Lease> stale) {
+        releasePrefetched();
+        // An application that waits for the callback must poll again to renew its demand.
+        onAvailable.run();
+    }
+
+    @Override
     void onLost(Lease lease) {
         if (!isRewinding && hasKey(lease)) {
             rewind(() -> {});
@@ -391,7 +400,7 @@ public final class ReceiverSession extends WorkerSession {
         if (stream.isOpen()) {
             ConsumeCall call = stream.currentCall();
             controlFlow(call);
-            leases.settler().send(call);
+            leases.send(call);
         }
         if (closing) {
             continueClosing();
@@ -407,7 +416,7 @@ public final class ReceiverSession extends WorkerSession {
             return;
         }
         isRewinding = isRewinding && leases.isReturning();
-        if (isRewinding || closing || pauses > 0) {
+        if (isRewinding || closing || pauses > 0 || leases.settler().isCatchingUp()) {
             return;
         }
         // Read the request first, so that the credit includes the demand of the poll that made it.
@@ -420,7 +429,7 @@ public final class ReceiverSession extends WorkerSession {
         if (credit != null || requested > 0) {
             // The acks can share the fsync of the new leases, and may unblock messages that a drain must find.
             flushAcks();
-            leases.settler().send(call);
+            leases.send(call);
         }
         if (requested > 0) {
             startDrain(call, requested);

@@ -104,6 +104,9 @@ final class Settler {
     /** The frames in flight, keyed by the lease token of their first settlement. */
     private final Map<String, Frame> inFlight = new HashMap<>();
 
+    /** For each partition, how many of the leases that were queued when the stream opened have no answer yet. */
+    private final Map<PendingSettlements, Integer> backlog = new HashMap<>();
+
     private boolean usesAckRanges;
 
     /**
@@ -120,6 +123,19 @@ final class Settler {
     /** Must be called for each new stream, because the nodes of a cluster may run different versions. */
     void setServerAcceptsAckRanges(boolean accepts) {
         usesAckRanges = accepts;
+    }
+
+    /** Makes {@link #isCatchingUp} true until the server has answered all that is queued now. */
+    void startCatchingUp() {
+        backlog.clear();
+        queuesByPartition.values().stream()
+                .filter(queue -> !queue.waiting.isEmpty())
+                .forEach(queue -> backlog.put(queue, queue.waiting.size()));
+    }
+
+    /** While this is true, credit would let the server lease an expired message again before its renewal or ack. */
+    boolean isCatchingUp() {
+        return !backlog.isEmpty();
     }
 
     /**
@@ -158,8 +174,9 @@ final class Settler {
     }
 
     private Frame nextFrame(PendingSettlements queue) {
-        List<Lease> leases = takeLeases(queue);
-        BitSet renewals = new BitSet();
+        long now = System.nanoTime();
+        List<Lease> leases = takeLeases(queue, now);
+        BitSet renewals = insertRevivals(leases, now);
         Settlements.Builder settlements = Settlements.newBuilder();
         for (int first = 0; first < leases.size(); ) {
             int last = first;
@@ -168,26 +185,58 @@ final class Settler {
                     && leases.get(last + 1).extendsAckOf(leases.get(last))) {
                 last++;
             }
-            renewals.set(first, leases.get(first).settlement == null);
-            settlements.addSettlements(leases.get(first).toSettlement().setFollowingCount(last - first));
+            Lease lease = leases.get(first);
+            if (lease.settlement == null || renewals.get(first)) {
+                renewals.set(first);
+                settlements.addSettlements(lease.toRenewal());
+            } else {
+                settlements.addSettlements(lease.toSettlement().setFollowingCount(last - first));
+            }
             first = last + 1;
         }
         queue.busy = true;
-        return new Frame(queue, leases, renewals, settlements.build(), System.nanoTime());
+        return new Frame(queue, leases, renewals, settlements.build(), now);
+    }
+
+    /**
+     * An expired lease accepts an ack, but other settlements only after a renewal. Lists such leases a second time,
+     * oldest first and ahead of the failures, and returns their indexes.
+     */
+    private static BitSet insertRevivals(List<Lease> frame, long nowNanos) {
+        List<Lease> revivals = new ArrayList<>();
+        int index = frame.size();
+        while (index > 0 && frame.get(index - 1).isReturning()) {
+            index--;
+            if (frame.get(index).mayNeedRevival(nowNanos)) {
+                revivals.add(frame.get(index));
+            }
+        }
+        frame.addAll(index, revivals);
+        BitSet indexes = new BitSet();
+        indexes.set(index, index + revivals.size());
+        return indexes;
     }
 
     /** Removes the leases that fit into a frame, and returns them in the order in which to send them. */
-    private static List<Lease> takeLeases(PendingSettlements queue) {
+    private static List<Lease> takeLeases(PendingSettlements queue, long nowNanos) {
         List<Lease> leases = new ArrayList<>();
         queue.sort();
         // Estimate each ack's size from one token, to avoid building the tokens that a range omits.
         int tokenBytes = queue.waiting.getLast().token().length();
         int bytes = 0;
-        while (!queue.waiting.isEmpty() && leases.size() < FRAME_SETTLEMENTS_MAX && bytes < FRAME_BYTES_MAX) {
+        int entries = 0;
+        // A failure may take two entries.
+        while (!queue.waiting.isEmpty()
+                && entries + (queue.waiting.getFirst().isReturning() ? 2 : 1) <= FRAME_SETTLEMENTS_MAX
+                && bytes < FRAME_BYTES_MAX) {
             Lease lease = pollNext(queue.waiting);
             lease.isAwaitingFrame = false;
             leases.add(indexFor(lease, leases), lease);
-            bytes += lease.hasAck() ? tokenBytes : lease.toSettlement().build().getSerializedSize();
+            int copies = lease.isReturning() && lease.mayNeedRevival(nowNanos) ? 2 : 1;
+            entries += copies;
+            bytes += lease.hasAck()
+                    ? tokenBytes
+                    : copies * lease.toSettlement().build().getSerializedSize();
         }
         return leases;
     }
@@ -227,6 +276,9 @@ final class Settler {
                 complete(frame, i, result, failure);
             }
         }
+        // A transient failure counts as an answer, so that a shard without a leader does not stop the others.
+        int answered = transientFailure == null ? frame.leases.size() : Integer.MAX_VALUE;
+        backlog.computeIfPresent(frame.queue, (queue, left) -> left > answered ? left - answered : null);
         if (transientFailure == null) {
             frame.queue.retry.reset();
             free(frame.queue);

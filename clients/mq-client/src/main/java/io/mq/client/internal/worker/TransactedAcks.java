@@ -96,7 +96,7 @@ public final class TransactedAcks {
             TransactionAcks.Builder entry = TransactionAcks.newBuilder()
                     .setTopic(leases.get(0).message.topic())
                     .setConsumerGroup(session.group());
-            leases.forEach(lease -> entry.addTokens(lease.token()));
+            leases.forEach(lease -> entry.addTokens(lease.job.lease().token()));
             entries.add(entry.build());
         });
         return entries;

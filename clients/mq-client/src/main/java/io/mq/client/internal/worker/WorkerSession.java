@@ -32,11 +32,12 @@ import java.util.concurrent.CompletableFuture;
 public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingStream.Owner<ConsumeCall> {
 
     private static final Logger LOG = System.getLogger(QueueWorker.class.getName());
+    private static final Logger HOLDS = System.getLogger(QueueWorker.class.getName() + ".holds");
 
     /**
      * How often the worker renews leases that it received before a reconnect. When the server notices that the old
-     * stream has ended, it shortens those leases to 2 s. That can happen at any moment, so this interval must be below
-     * 2 s.
+     * stream has ended, it shortens those leases to the group's disconnect grace. That can happen at any moment, so
+     * this interval must be below the default grace of 2 s.
      */
     private static final Duration INHERITED_RENEWAL = Duration.ofSeconds(1);
 
@@ -59,6 +60,8 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
 
     private final ConsumeInit.Builder init;
     private final HeartbeatMonitor heartbeatMonitor;
+    private final TimeLimits timeLimits = new TimeLimits(this);
+    private String holdReason = "";
     private ConsumeReady lastReady = ConsumeReady.getDefaultInstance();
 
     /** The shortest lease duration that the server has granted, or null before the first message. */
@@ -91,6 +94,9 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
 
     /** Called when the server has refused to renew or settle a lease. */
     void onLost(Lease lease) {}
+
+    /** Must release these prefetched leases, which have waited too long for the group's time limit. */
+    abstract void onStale(List<Lease> stale);
 
     /** Reports the settlement of a delivered message. Exactly one of {@code state} and {@code failure} is null. */
     abstract void onSettled(Lease lease, DeliveryState state, MqException failure);
@@ -177,8 +183,17 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
             onDrained();
         } else if (response.hasReady()) {
             stream.opened(() -> opened(response.getReady()));
+        } else if (response.hasHeartbeat()) {
+            logHold(response.getHeartbeat().getHoldReason());
         }
         advance();
+    }
+
+    private void logHold(String reason) {
+        if (!reason.isEmpty() && !reason.equals(holdReason)) {
+            HOLDS.log(Level.WARNING, "Group {0} is holding messages back: {1}", group(), reason);
+        }
+        holdReason = reason;
     }
 
     private void opened(ConsumeReady ready) {
@@ -187,6 +202,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
         init.setConsumerId(ready.getConsumerId());
         heartbeatMonitor.start(ready);
         renewInherited();
+        leases.settler().startCatchingUp();
         onOpened(ready);
     }
 
@@ -200,7 +216,11 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     }
 
     private void leased(ReceiveResponse leased) {
-        onLeased(leases.receive(leased), leased);
+        List<Lease> arrived = leases.receive(leased);
+        onLeased(arrived, leased);
+        if (!arrived.isEmpty()) {
+            timeLimits.watch(arrived.get(0).response);
+        }
         Duration lease = Times.of(leased.getLease());
         if (shortestLease == null || lease.compareTo(shortestLease) < 0) {
             shortestLease = lease;
@@ -241,6 +261,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
         heartbeatMonitor.stop();
         renewals.cancel();
         inheritedRenewal.cancel();
+        timeLimits.stop();
         // If any lease is unsettled, cancel the call, so that the server counts a delivery attempt for its message. A
         // graceful close would requeue the message without counting one, so a message that makes every listener hang
         // would never be dead-lettered.
