@@ -174,7 +174,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
             case COMMIT -> commit(request.getCommit());
             case RELEASE -> release(request.getRelease());
             case READ -> read(request.getRead());
-            case SETTLE, PROGRESS, LARGE_MESSAGE, DRAIN, REQUEST_NOT_SET ->
+            case SETTLE, PROGRESS, LARGE_MESSAGE, DRAIN, DETACH, REQUEST_NOT_SET ->
                 throw invalid("request", "must be one of init, credit, commit, read and release");
         }
     }

@@ -112,7 +112,7 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
             case RELEASE -> release(request.getRelease());
             case PROGRESS -> progressed(request.getProgress());
             case LARGE_MESSAGE -> reportLargeMessage(request.getLargeMessage());
-            case CREDIT, COMMIT, SETTLE, READ, DRAIN, REQUEST_NOT_SET ->
+            case CREDIT, COMMIT, SETTLE, READ, DRAIN, DETACH, REQUEST_NOT_SET ->
                 throw Bounds.invalid(
                         "request",
                         "must be one of init, release, progress and large_message; the others are valid only in Consume");

@@ -116,9 +116,11 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
                 resume();
             }
             case DRAIN -> requestDrain();
+            case DETACH -> sendAway(BrokerException.notLeading("the stream was detached; open a new one"));
             case SETTLE -> settle(request.getSettle().getSettlementsList());
             case COMMIT, RELEASE, READ, PROGRESS, LARGE_MESSAGE, REQUEST_NOT_SET ->
-                throw Bounds.invalid("request", "must be one of init, credit, drain and settle when ack_mode is QUEUE");
+                throw Bounds.invalid(
+                        "request", "must be one of init, credit, drain, settle and detach when ack_mode is QUEUE");
         }
     }
 
@@ -227,7 +229,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
 
     @Override
     long credit() {
-        if (isHalfClosed || !mayDeliver.isDone()) {
+        if (isHalfClosed || isEnding || !mayDeliver.isDone()) {
             return 0;
         }
         if (init.getPrefetch() > 0) {
@@ -290,10 +292,16 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
             return;
         }
         isEnding = true;
+        resume();
         var unused = earlierRequests
                 .copy()
                 .orTimeout(LAST_SETTLEMENTS_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .whenCompleteAsync((done, failure) -> fail(reason), loop);
+    }
+
+    @Override
+    boolean isSentAway() {
+        return isEnding;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.mq.core.queue.lease.Membership.LeaveReason;
 import io.mq.core.queue.lease.WorkRequest;
 import io.mq.core.queue.lease.Worker;
 import io.mq.core.session.Session;
+import io.mq.grpc.flow.ConsumerPeer;
 import io.mq.grpc.flow.ConsumerThrottle;
 import io.mq.grpc.flow.FrameSize;
 import io.mq.grpc.flow.OutboundFlow;
@@ -36,6 +37,7 @@ abstract class WorkerCall<A> implements Worker {
     private final OutboundFlow outbound;
     private final ConsumerThrottle throttle;
     private final FrameSize frameSize;
+    private final ConsumerPeer peer = ConsumerPeer.ofCurrentCall();
 
     /** Null until the worker has joined the group. */
     private Membership membership;
@@ -89,6 +91,11 @@ abstract class WorkerCall<A> implements Worker {
     void joined(Membership member) {}
 
     void ended() {}
+
+    /** Returns whether the call is open only to send its last responses. */
+    boolean isSentAway() {
+        return false;
+    }
 
     final void join(WorkRequest request, OptionalInt prefetch) {
         topic = request.topic();
@@ -154,7 +161,7 @@ abstract class WorkerCall<A> implements Worker {
 
     @Override
     public final boolean isBusy() {
-        return isSending || capacity == PAUSED;
+        return isSending || capacity == PAUSED || peer.isSilent();
     }
 
     void drained() {
@@ -165,7 +172,8 @@ abstract class WorkerCall<A> implements Worker {
 
     @Override
     public final int availableCredit() {
-        return isSending ? 0 : Math.max(0, capacity);
+        // A frozen worker would keep further messages until their leases end.
+        return isSending || peer.isSilent() ? 0 : Math.max(0, capacity);
     }
 
     @Override
@@ -209,6 +217,7 @@ abstract class WorkerCall<A> implements Worker {
 
     private void deliver(Prepared prepared, LeasedBatch leasedBatch) {
         outbound.send(prepared.send);
+        peer.probe();
         frameSize.sent(leasedBatch.bytes(), call.isReady());
         throttle.sent(topic, prepared.count, leasedBatch.bytes());
         // Update the capacity before clearing {@code isSending}. Otherwise the dispatcher could read the capacity from
@@ -248,7 +257,7 @@ abstract class WorkerCall<A> implements Worker {
 
     public final void cancelled() {
         outbound.end();
-        leave(LeaveReason.GONE);
+        leave(peer.isDropped() || isSentAway() ? LeaveReason.SENT_AWAY : LeaveReason.GONE);
     }
 
     /** Leaves the group and releases the call's resources. Returns false if the worker has already left. */

@@ -28,6 +28,12 @@ final class ClientStreams {
      */
     private static final int SMALL_WINDOW_BYTES = 64 << 10;
 
+    /** Marks this class's pings, whose replies gRPC would warn about. */
+    private static final long PROBE_PAYLOAD = 0x6d71;
+
+    /** The time that a client has to reply to a probe, and the shortest time between two probes. */
+    private static final long PROBE_NANOS = Duration.ofSeconds(1).toNanos();
+
     /** Tracks how much request data has arrived for one call. */
     interface Receiver {
 
@@ -43,6 +49,8 @@ final class ClientStreams {
 
     private final Channel connection;
     private final LargeSendBudget.Connection budget;
+    private volatile long probedNanos = System.nanoTime() - PROBE_NANOS;
+    private volatile boolean isProbing;
 
     /** This field and the following ones are null until the connection's first call. */
     private ChannelHandlerContext context;
@@ -50,6 +58,7 @@ final class ClientStreams {
     private Http2ConnectionHandler http2;
     private Http2Connection.PropertyKey outboundKey;
     private Http2Connection.PropertyKey receiverKey;
+    private Http2Connection.PropertyKey peerKey;
 
     ClientStreams(Channel connection, LargeSendBudget.Connection budget) {
         this.budget = budget;
@@ -63,10 +72,27 @@ final class ClientStreams {
             http2 = (Http2ConnectionHandler) context.handler();
             outboundKey = http2.connection().newKey();
             receiverKey = http2.connection().newKey();
+            peerKey = http2.connection().newKey();
             http2.decoder().frameListener(new FrameObserver(http2));
         }
         // gRPC starts a call while it reads the call's headers, so the newest stream belongs to this call.
         return new CallStream(http2.connection().remote().lastStreamCreated());
+    }
+
+    /** Sends a ping, unless one is unanswered or recent. gRPC's keepalive needs over ten seconds to notice silence. */
+    void probe() {
+        long now = System.nanoTime();
+        if (!isProbing && now - probedNanos >= PROBE_NANOS) {
+            probedNanos = now;
+            isProbing = true;
+            var unused = http2.encoder().writePing(context, false, PROBE_PAYLOAD, context.newPromise());
+            context.flush();
+        }
+    }
+
+    /** Thread-safe. */
+    boolean isSilent() {
+        return isProbing && System.nanoTime() - probedNanos > PROBE_NANOS;
     }
 
     /** The HTTP/2 stream of one call. */
@@ -80,6 +106,10 @@ final class ClientStreams {
 
         void reportDataTo(Receiver receiver) {
             http2.connection().stream(id).setProperty(receiverKey, receiver);
+        }
+
+        void reportResetTo(ConsumerPeer peer) {
+            http2.connection().stream(id).setProperty(peerKey, peer);
         }
 
         void reportReadsTo(OutboundFlow outbound) {
@@ -144,7 +174,7 @@ final class ClientStreams {
     }
 
     /**
-     * Observes two kinds of incoming frames: request data and window updates. A window update shows that the client has
+     * Observes request data, resets, replies to probes and window updates. A window update shows that the client has
      * read response data.
      */
     private final class FrameObserver extends Http2FrameListenerDecorator {
@@ -188,6 +218,24 @@ final class ClientStreams {
             int change = (isSmall ? SMALL_WINDOW_BYTES : flow.initialWindowSize()) - flow.initialWindowSize(stream);
             if (change != 0) {
                 flow.incrementWindowSize(stream, change);
+            }
+        }
+
+        @Override
+        public void onRstStreamRead(ChannelHandlerContext context, int id, long code) throws Http2Exception {
+            Http2Stream stream = streams.stream(id);
+            ConsumerPeer peer = stream == null ? null : stream.getProperty(peerKey);
+            if (peer != null) {
+                peer.resetReceived();
+            }
+            super.onRstStreamRead(context, id, code);
+        }
+
+        @Override
+        public void onPingAckRead(ChannelHandlerContext context, long payload) throws Http2Exception {
+            isProbing = false;
+            if (payload != PROBE_PAYLOAD) {
+                super.onPingAckRead(context, payload);
             }
         }
 

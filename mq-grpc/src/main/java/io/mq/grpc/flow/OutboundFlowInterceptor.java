@@ -11,6 +11,7 @@ import io.grpc.ServerCall.Listener;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.mq.grpc.flow.ClientStreams.CallStream;
+import io.mq.grpc.wire.CallOrigin;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -91,14 +92,27 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
         ClientStreams streams = streams(call.getAttributes());
         if (streams == null) {
             // The connection is already closed, so gRPC ends the call and there is no stream to reset.
-            return start(call, headers, next, new OutboundFlow(budget.connection(), buffers, call, () -> {}));
+            return start(
+                    Context.current(),
+                    call,
+                    headers,
+                    next,
+                    new OutboundFlow(budget.connection(), buffers, call, () -> {}));
         }
         CallStream stream = streams.starting();
         OutboundFlow outbound = new OutboundFlow(streams.budget(), buffers, call, stream::reset);
         stream.reportReadsTo(outbound);
-        return new SimpleForwardingServerCallListener<>(start(call, headers, next, outbound)) {
+        Context context = Context.current();
+        ConsumerPeer peer =
+                new ConsumerPeer(streams, headers.containsKey(CallOrigin.FORWARDED_BY), context.getDeadline());
+        if (CallOrigin.isConsumer(call)) {
+            stream.reportResetTo(peer);
+            context = context.withValue(ConsumerPeer.KEY, peer);
+        }
+        return new SimpleForwardingServerCallListener<>(start(context, call, headers, next, outbound)) {
             @Override
             public void onCancel() {
+                peer.cancelled();
                 stream.cancelled();
                 super.onCancel();
             }
@@ -106,10 +120,14 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
     }
 
     private <Q, A> Listener<Q> start(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next, OutboundFlow outbound) {
+            Context context,
+            ServerCall<Q, A> call,
+            Metadata headers,
+            ServerCallHandler<Q, A> next,
+            OutboundFlow outbound) {
         SendBuffers.Call<Q, A> charged = buffers.charge(call, outbound, OpenCalls.sentBytesOfCurrentCall());
         return charged.wrapListener(
-                Contexts.interceptCall(Context.current().withValue(OUTBOUND_FLOW, outbound), charged, headers, next));
+                Contexts.interceptCall(context.withValue(OUTBOUND_FLOW, outbound), charged, headers, next));
     }
 
     /** Returns the Netty channel of a connection, or empty if the connection is closed. */

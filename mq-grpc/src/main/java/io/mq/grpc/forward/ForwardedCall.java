@@ -13,10 +13,13 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.mq.core.error.BrokerException;
 import io.mq.core.session.Session;
+import io.mq.grpc.flow.ConsumerPeer;
 import io.mq.grpc.wire.CallOrigin;
 import io.mq.grpc.wire.RawBytes;
 import io.mq.grpc.wire.RequestAddress;
 import io.mq.grpc.wire.StatusMapping;
+import io.mq.proto.ConsumeRequest;
+import io.mq.proto.Detach;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.io.InputStream;
 import java.util.Optional;
@@ -36,6 +39,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private final Metadata headers;
     private final Session session;
     private final Context context = Context.current();
+    private final ConsumerPeer peer = ConsumerPeer.ofCurrentCall();
     private final Forwarding forwarding;
     private final LeaderConnection connection;
     private final Executor loop;
@@ -69,11 +73,12 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private boolean awaitsInit;
 
     /**
-     * Whether this is a queue group stream. This node ends such a stream by cancelling the outgoing call instead of
-     * half-closing it. A half-close would tell the leader that the worker has finished, and the leader would release
-     * leases that are still in use.
+     * Whether this is a queue group stream that the worker has not ended. This node ends such a stream by detaching it.
+     * After a half-close the leader would release leases that are still in use, and after a cancellation shorten them.
      */
     private boolean holdsLeases;
+
+    private boolean isDetached;
 
     private boolean hasEnded;
 
@@ -131,7 +136,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     /** Starts the call at the given node, cancelling any earlier attempt. */
     void forwardTo(LeaderConnection.Link link) {
         cancelAttempt();
-        context.run(() -> outgoing = new OutgoingCall(link));
+        // The caller's context would cancel the outgoing call before it can be detached.
+        (awaitsInit ? context.fork() : context).run(() -> outgoing = new OutgoingCall(link));
         outgoing.start();
     }
 
@@ -170,8 +176,8 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
 
     /**
      * Ends the call gracefully with the given error. If the caller streams requests, the outgoing call is half-closed
-     * first, so that the leader can respond to the requests that it has received. A queue group stream instead
-     * gets a grace period for its responses. Server-streaming calls end immediately. Unary calls are left to complete.
+     * first, so that the leader can respond to the requests that it has received. A queue group stream is
+     * detached instead. Server-streaming calls end immediately. Unary calls are left to complete.
      */
     void endLater(StatusRuntimeException reason) {
         MethodType type = caller.getMethodDescriptor().getType();
@@ -182,6 +188,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             isHalfClosed = true;
             requests.stop();
             if (holdsLeases) {
+                detach();
                 connection.afterGracePeriod(() -> endNow(reason));
             } else {
                 outgoing.call.halfClose();
@@ -204,8 +211,29 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         connection.ended(this);
         requests.stop();
         requests.release();
-        if (outgoing != null && !outgoing.isClosed) {
-            outgoing.call.cancel("the original call has ended", null);
+        if (outgoing == null || outgoing.isClosed) {
+            return;
+        }
+        ClientCall<?, ?> call = outgoing.call;
+        Runnable cancel = () -> call.cancel("the original call has ended", null);
+        // gRPC reports the end of a connection before it cancels the calls.
+        if (holdsLeases && !peer.hasClosed()) {
+            detach();
+            connection.afterGracePeriod(cancel);
+        } else {
+            cancel.run();
+        }
+    }
+
+    /** A leader before 0.6.0 refuses the request, which also ends the stream and keeps its leases. */
+    private void detach() {
+        if (!isDetached) {
+            isDetached = true;
+            outgoing.call.sendMessage(ConsumeRequest.newBuilder()
+                    .setDetach(Detach.getDefaultInstance())
+                    .build()
+                    .toByteString()
+                    .newInput());
         }
     }
 
@@ -227,7 +255,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     private InputStream inspectInit(InputStream message) {
         InputStream init = RawBytes.buffered(message);
         awaitsInit = false;
-        holdsLeases = RequestAddress.beginsQueueStream(RawBytes.peek(init));
+        holdsLeases = !isHalfClosed && RequestAddress.beginsQueueStream(RawBytes.peek(init));
         return init;
     }
 
@@ -237,6 +265,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             localListener.onHalfClose();
             return;
         }
+        holdsLeases = false;
         boolean isFirst = !isHalfClosed;
         isHalfClosed = true;
         if (isFirst && !hasEnded && outgoing != null && outgoing.isReached) {
@@ -263,6 +292,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
     /** Releases the call's resources after the call has completed or the caller has cancelled it. */
     private void callerEnded() {
         if (!hasEnded) {
+            holdsLeases &= peer.isDropped();
             ended();
         }
     }
@@ -405,7 +435,7 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
                 return;
             }
             ended();
-            if (endReason != null && status.isOk()) {
+            if (endReason != null && (status.isOk() || isDetached)) {
                 StatusMapping.close(caller, endReason);
             } else {
                 caller.close(status, trailers);
