@@ -129,7 +129,9 @@ abstract class ProcessTests extends WithNode {
     void sigtermLetsTheRunningCommandFinish() throws IOException {
         topicWith("a\n");
 
-        String errors = awaitExit(bash("exec mq consume NAME -g NAME --exec 'kill $PPID; sleep 0.5; cat' > out"), 143);
+        String errors = awaitExit(
+                bash("exec mq consume NAME -g NAME --exec 'kill $PPID; sleep 0.2; kill $PPID; sleep 0.3; cat' > out"),
+                143);
 
         assertThat(errors).contains("stopped; 1 message acknowledged");
         assertThat(file("out")).hasContent("a");
