@@ -5,7 +5,7 @@ const require = createRequire(import.meta.url);
 // `import` would first scan the whole compiler for its exports.
 const ts = require('typescript');
 const library = require('mq-client');
-const entry = require.resolve('mq-client').replace(/\.js$/, '.d.ts');
+const entry = require.resolve('mq-client').replace(/(dist\/)?index\.js$/, 'dist/index.d.ts');
 const program = ts.createProgram([entry], { noLib: true, types: [] });
 const checker = program.getTypeChecker();
 

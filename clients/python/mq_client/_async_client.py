@@ -74,6 +74,7 @@ class AsyncClient:
 
     async def create_topic(self, name: str, *, partitions: int = 1, **settings: Unpack[TopicSettings]) -> None:
         """Creates a topic. Also succeeds if it exists with the same settings."""
+        check_name("name", name)
         request = pb.CreateTopicRequest(name=name, partitions=partitions, config=_fields(settings, TopicSettings))
         await self._connection.call("CreateTopic", request, pb.CreateTopicResponse)
 
@@ -90,6 +91,7 @@ class AsyncClient:
 
     async def alter_group(self, group: str, **settings: Unpack[GroupSettings]) -> None:
         """Changes the given settings, and keeps the others."""
+        check_name("group", group)
         request = pb.AlterConsumerGroupRequest(consumer_group=group, settings=_fields(settings, GroupSettings))
         await self._connection.call("AlterConsumerGroup", request, pb.GroupSettings)
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mq.batch.Compression;
 import io.mq.client.Message;
 import io.mq.client.MqClient;
@@ -103,6 +104,13 @@ class ClientLibrariesIT {
         run(Library.PYTHON, "-B", "-m", "unittest", "discover", CHECKOUT + "/clients/python/tests");
         run("cp", "-R", CHECKOUT + "/clients/node/test", "node_modules/mq-client");
         run("npm", "--prefix", "node_modules/mq-client", "test");
+    }
+
+    @Test
+    void librariesWorkInGunicornAndInBundles() throws IOException {
+        String variable = "MQ_OPTIONS=" + new ObjectMapper().writeValueAsString(node.clientOptions(Map.of()));
+        run("env", variable, Library.PYTHON, "-m", "unittest", "--failfast", "test_gunicorn");
+        run("env", variable, "node", "bundling.test.mjs");
     }
 
     @Test
