@@ -49,6 +49,12 @@ export class Lease {
     return !this.refused && now - this.renewedAt <= duration / 2 && now - receivedAt <= timeLimit / 10;
   }
 
+  /** Whether a request must renew first. An expired lease accepts only an ack until a renewal revives it. */
+  needsRenewal(now: number): boolean {
+    if (!this.settlement) return true;
+    return this.settlement.action !== 'ACK' && (this.inherited || now >= this.renewedAt + this.response.duration);
+  }
+
   updateJob(): void {
     if (!this.settlement) this.job.holdUntil(this.refused ? -Infinity : this.renewedAt + this.response.duration, this.deadline);
   }
@@ -152,13 +158,17 @@ export class HeldLeases {
 
   takeRequest(now: number): pb.Settlement[] {
     const settlements: pb.Settlement[] = [];
+    const room = Math.min(REQUEST_SETTLEMENTS_MAX, UNANSWERED_MAX - this.#unanswered);
     for (const lease of this.#unsent) {
-      if (settlements.length === REQUEST_SETTLEMENTS_MAX || this.#unanswered === UNANSWERED_MAX) break;
+      if (settlements.length + 2 > room) break;
       this.#unsent.delete(lease);
-      this.#unanswered++;
-      if (!lease.settlement) lease.renewingSince = now;
-      settlements.push(lease.settlement ?? { token: lease.token, action: 'RENEW' });
+      if (lease.needsRenewal(now)) {
+        lease.renewingSince = now;
+        settlements.push({ token: lease.token, action: 'RENEW' });
+      }
+      if (lease.settlement) settlements.push(lease.settlement);
     }
+    this.#unanswered += settlements.length;
     return settlements;
   }
 

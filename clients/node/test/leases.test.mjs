@@ -39,8 +39,10 @@ test('a refused renewal aborts the signal of the job', () => {
   assert.deepEqual(sentAt(25_000), {});
 });
 
-test('a job with an expired lease is not started', () => {
-  assert.equal(setUp().prefetch.take(30_000), undefined);
+test('a job with an expired lease is not started, and gets its attempt back', () => {
+  const { leases, prefetch } = setUp();
+  assert.equal(prefetch.take(30_000), undefined);
+  assert.deepEqual(leases.takeRequest(30_000).map(({ action }) => action), ['RENEW', 'RELEASE']);
 });
 
 test('an ack is repeated until it is confirmed', () => {

@@ -50,6 +50,13 @@ class Lease:
             and now - self.response.received_at <= self.response.time_limit / 10
         )
 
+    def needs_renewal(self, now: float) -> bool:
+        """Whether a request must renew first. An expired lease accepts only an ack until a renewal revives it."""
+        if self.settlement is None:
+            return True
+        may_have_expired = self.inherited or now >= self.renewed_at + self.response.duration
+        return may_have_expired and self.settlement.action != pb.Settlement.ACK
+
     def update_job(self) -> None:
         if self.settlement is None:
             expiry = -math.inf if self.refused else self.renewed_at + self.response.duration
@@ -139,12 +146,17 @@ class HeldLeases:
                 self._unsent[lease.token] = lease
 
     def take_request(self, now: float) -> list[pb.Settlement]:
-        settlements = []
-        for token in list(islice(self._unsent, min(_REQUEST_SETTLEMENTS_MAX, _UNANSWERED_MAX - self._unanswered))):
+        settlements: list[pb.Settlement] = []
+        room = min(_REQUEST_SETTLEMENTS_MAX, _UNANSWERED_MAX - self._unanswered)
+        for token in list(islice(self._unsent, room)):
+            if len(settlements) + 2 > room:
+                break
             lease = self._unsent.pop(token)
-            if lease.settlement is None:
+            if lease.needs_renewal(now):
                 lease.renewing_since = now
-            settlements.append(lease.settlement or pb.Settlement(token=token, action=pb.Settlement.RENEW))
+                settlements.append(pb.Settlement(token=token, action=pb.Settlement.RENEW))
+            if lease.settlement:
+                settlements.append(lease.settlement)
         self._unanswered += len(settlements)
         return settlements
 

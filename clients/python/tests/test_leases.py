@@ -35,8 +35,9 @@ class LeasesTest(unittest.TestCase):
             self.assertTrue(self.running.job.lease_lost)
         self.assertEqual(self.sent_at(25), {})
 
-    def test_job_with_an_expired_lease_is_not_started(self) -> None:
+    def test_job_with_an_expired_lease_is_not_started_and_gets_its_attempt_back(self) -> None:
         self.assertIsNone(self.prefetch.take(30))
+        self.assertEqual([each.action for each in self.leases.take_request(30)], [RENEW, RELEASE])
 
     def test_ack_is_repeated_until_it_is_confirmed(self) -> None:
         self.leases.settle(self.running, pb.Settlement(action=ACK))
