@@ -55,7 +55,7 @@ paths:
     post:
       operationId: createTopic
       tags: [topics]
-      summary: Create a topic; also succeeds if it exists with the same settings
+      summary: Create a topic; also succeeds if it exists with the stated settings
       requestBody:
         required: true
         content:
@@ -639,9 +639,12 @@ paths:
           schema: { type: integer, format: int32, default: 0 }
         - name: offset
           in: query
-          required: true
           description: "Identifies the message"
           schema: { type: integer, format: int64 }
+        - name: id
+          in: query
+          description: "A message id or a schedule id, instead of partition and offset"
+          schema: { type: string }
       responses:
         '200':
           description: "The explanation, as text and as structured fields"
@@ -769,7 +772,7 @@ paths:
     post:
       operationId: skipMessages
       tags: [queues]
-      summary: "Skip parked, delayed, blocked and dead messages"
+      summary: "Skip parked, delayed, blocked and dead messages, or cancel a message by its id"
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'
@@ -777,13 +780,13 @@ paths:
         required: true
         content:
           application/json:
-            schema: { $ref: '#/components/schemas/Selection' }
+            schema: { $ref: '#/components/schemas/Skip' }
       responses:
         '200':
           description: "The number of messages changed"
           content:
             application/json:
-              schema: { $ref: '#/components/schemas/Changed' }
+              schema: { $ref: '#/components/schemas/Skipped' }
         '400': { $ref: '#/components/responses/Invalid' }
         '404': { $ref: '#/components/responses/NotFound' }
         '409': { $ref: '#/components/responses/Conflict' }

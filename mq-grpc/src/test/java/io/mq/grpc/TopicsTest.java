@@ -80,6 +80,27 @@ class TopicsTest {
     }
 
     @Test
+    void createTopicComparesOnlyWhatTheRequestStates() {
+        TopicConfig.Builder limited = TopicConfig.newBuilder().setRetentionBytes(1 << 20);
+        server.queue()
+                .createTopic(Requests.topic("t", 2)
+                        .setConfig(limited.clone().setDeleteSettled(true))
+                        .build());
+
+        assertThat(server.queue().createTopic(Requests.topic("t", 0).build()).getCreated())
+                .isFalse();
+        var withADefault = Requests.topic("t", 2)
+                .setConfig(limited.setKeepUnsettled(false))
+                .build();
+        assertThat(server.queue().createTopic(withADefault).getCreated()).isFalse();
+        assertThatCall(() -> server.queue()
+                        .createTopic(Requests.topic("t", 0)
+                                .setConfig(limited.setDeleteSettled(false))
+                                .build()))
+                .hasReason(Reason.TOPIC_EXISTS);
+    }
+
+    @Test
     void createTopicWithDifferentConfigFailsWithAlreadyExists() {
         server.createTopic("t", 1);
 

@@ -21,6 +21,18 @@ class WarningsTest {
     final ServerFixture server = ServerFixture.with();
 
     @Test
+    void changeThatCreatesAGroupWarnsUnlessItStatesTheMode() throws IOException {
+        var alter = MessageQueueServiceGrpc.getAlterConsumerGroupMethod();
+
+        assertThat(warningOf(alter, "consumer_group: 'g' settings {rate_limit: 1}"))
+                .contains("'g' did not exist");
+        assertThat(warningOf(alter, "consumer_group: 'g' settings {rate_limit: 2}"))
+                .isNull();
+        assertThat(warningOf(alter, "consumer_group: 'h' settings {ack_mode: QUEUE}"))
+                .isNull();
+    }
+
+    @Test
     void onlyAddingPartitionsWarnsAboutKeys() throws IOException {
         server.createTopic("t", 1);
         var alter = MessageQueueServiceGrpc.getAlterTopicMethod();

@@ -49,10 +49,11 @@ public final class Admin {
     }
 
     /**
-     * Creates a topic. If the topic already exists with the same partition count and settings, the call succeeds. If it
-     * exists with different ones, the call fails with {@code TOPIC_EXISTS}.
+     * Creates a topic. If the topic already exists, the call compares only what it states, and fails with {@code
+     * TOPIC_EXISTS} if that differs.
      *
-     * @param partitions the number of partitions, at least 1. Messages are ordered only within a partition.
+     * @param partitions the number of partitions; 0 means 1 for a new topic, and any number for an existing one.
+     *     Messages are ordered only within a partition.
      */
     public CompletableFuture<TopicInfo> createTopic(String name, int partitions, TopicSettings settings) {
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
@@ -188,7 +189,8 @@ public final class Admin {
 
     /**
      * Changes a group's settings, and creates the group if it does not exist. Returns all of the group's settings after
-     * the change.
+     * the change. Creating a group without stating its mode or a topic logs a warning,
+     * because the name may be misspelt.
      */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings settings) {
         return alterGroup(group, settings, List.of());

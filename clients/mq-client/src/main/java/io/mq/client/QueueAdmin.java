@@ -1,11 +1,15 @@
 package io.mq.client;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
 import io.mq.client.internal.support.Arguments;
+import io.mq.client.internal.support.Errors;
+import io.mq.client.internal.support.Reasons;
 import io.mq.proto.ChangedMessages;
 import io.mq.proto.EditMessageRequest;
+import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.QueuedMessages;
 import io.mq.proto.RedriveRequest;
@@ -45,6 +49,60 @@ public final class QueueAdmin {
                 .thenApply(info -> info.queues().stream()
                         .filter(queue -> queue.topic().equals(topic))
                         .findFirst());
+    }
+
+    /**
+     * Returns the state of a message in this group. A scheduled message is {@code DELAYED}, and a cancelled one is
+     * {@code SKIPPED}. Fails with {@code MESSAGE_NOT_FOUND} if the id is not from this topic, or if the server has
+     * forgotten the outcome.
+     *
+     * @param id a {@link Published#id} or a {@link Scheduled#id}
+     */
+    public CompletableFuture<Explanation> status(String id) {
+        ExplainDeliveryRequest request = ExplainDeliveryRequest.newBuilder()
+                .setTopic(topic)
+                .setConsumerGroup(group)
+                .setId(id)
+                .setOffset(-1)
+                .build();
+        return callWithId(MessageQueueServiceGrpc.getExplainDeliveryMethod(), request)
+                .thenApply(Explanation::of);
+    }
+
+    /**
+     * Cancels a message for this group, or for all groups if it is still scheduled. The result is true if the message
+     * is cancelled, by this call or before it, and false if it is leased or has ended in another way.
+     *
+     * @param id a {@link Published#id} or a {@link Scheduled#id}
+     */
+    public CompletableFuture<Boolean> cancel(String id) {
+        QueuedMessages request = QueuedMessages.newBuilder()
+                .setTopic(topic)
+                .setConsumerGroup(group)
+                .setId(id)
+                .build();
+        return callWithId(MessageQueueServiceGrpc.getSkipMessagesMethod(), request)
+                .thenApply(ChangedMessages::getCancelled);
+    }
+
+    /** A server that does not know the field {@code id} refuses the offset -1, or the empty list of messages. */
+    private <Q, A> CompletableFuture<A> callWithId(MethodDescriptor<Q, A> method, Q request) {
+        return Unary.call(connection, method, request).exceptionally(failure -> {
+            MqException why = Errors.of(failure);
+            if (!why.reason().equals("OFFSET_OUT_OF_RANGE")
+                    && !"messages".equals(why.metadata().get("field"))) {
+                throw why;
+            }
+            throw new MqException(
+                    Status.Code.FAILED_PRECONDITION,
+                    Reasons.UPGRADE_UNFINISHED,
+                    "this server cannot find a message by its id; upgrade it to 0.6.0",
+                    false,
+                    false,
+                    Optional.empty(),
+                    Map.of(),
+                    why);
+        });
     }
 
     /**

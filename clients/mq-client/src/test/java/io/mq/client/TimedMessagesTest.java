@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TimedMessagesTest extends WithRealBroker {
@@ -44,6 +47,28 @@ class TimedMessagesTest extends WithRealBroker {
 
         assertThat(scheduled()).isZero();
         assertThatThrownBy(producer.cancel(id)::join).hasMessageContaining("NOT_FOUND");
+    }
+
+    @Test
+    void everyKindOfSendReturnsAnIdForStatusAndCancellation() {
+        admin.alterGroup("ids", GroupSettings.NONE.withMaxAttempts(3)).join();
+        QueueAdmin queue = admin.queue(TOPIC, "ids");
+        List<String> ids = new ArrayList<>();
+        ids.add(producer.send(Message.of("plain")).join().id());
+        ids.add(producer.schedule(Message.of("past"), Instant.EPOCH).join().id());
+        ids.add(producer.schedule(Message.of("later"), HOUR).join().id());
+        Stream.of("a", "b", "c")
+                .map(id -> producer.send(Message.of(id).withDeduplicationId(id)))
+                .toList()
+                .forEach(sent -> ids.add(sent.join().id()));
+
+        for (String id : ids) {
+            assertThat(queue.status(id).join().state()).isIn(DeliveryState.READY, DeliveryState.DELAYED);
+            assertThat(queue.cancel(id).join()).isTrue();
+            assertThat(queue.cancel(id).join()).isTrue();
+            assertThat(queue.status(id).join().state()).isEqualTo(DeliveryState.SKIPPED);
+        }
+        assertThatThrownBy(queue.status("")::join).hasMessageContaining("INVALID_FIELD");
     }
 
     @Test

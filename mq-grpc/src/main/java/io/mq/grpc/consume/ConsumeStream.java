@@ -4,6 +4,8 @@ import static io.mq.core.message.Bounds.invalid;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.command.group.CommitOffsetCommand.Committed;
+import io.mq.core.delivery.Delivery;
+import io.mq.core.delivery.MessageSubscriber;
 import io.mq.core.delivery.PartitionSlice;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
@@ -20,10 +22,13 @@ import io.mq.grpc.flow.FrameSize;
 import io.mq.grpc.flow.OutboundFlow;
 import io.mq.grpc.wire.ConsumeMessages;
 import io.mq.grpc.wire.RawResponse;
+import io.mq.grpc.wire.RecordMessages;
 import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.ConsumeCommit;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
+import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Message;
 import io.mq.proto.Position;
 import io.mq.proto.Release;
 import java.util.LinkedHashMap;
@@ -186,14 +191,16 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         group = init.getConsumerGroup();
         source = coordinators.messageSource(session, init, client);
         for (SubscribeRequest request : ConsumeMessages.requests(init, client)) {
-            subscriptions.put(request.topic(), source.subscribe(request, new TopicSubscriber()));
+            subscriptions.put(
+                    request.topic(),
+                    source.subscribe(request, init.getDecoded() ? new DecodingSubscriber() : new BatchSubscriber()));
         }
-        source.begin(() -> ready(init.getConsumerId()));
+        source.begin(() -> ready(init));
     }
 
-    private synchronized void ready(String consumerId) {
+    private synchronized void ready(ConsumeInit init) {
         if (!hasEnded) {
-            call.onNext(RawResponse.of(ConsumeMessages.ready(consumerId, config.heartbeatInterval(), 0)));
+            call.onNext(RawResponse.of(ConsumeMessages.ready(init, config.heartbeatInterval())));
             heartbeats = config.everyHeartbeat(this::sendHeartbeat);
         }
     }
@@ -268,35 +275,13 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         }
     }
 
-    /** Receives one topic's batches and sends them on the shared call, using the shared credit. */
-    private final class TopicSubscriber implements Subscriber {
-
-        @Override
-        public boolean isReady() {
-            synchronized (ConsumeStream.this) {
-                return !hasEnded
-                        && credit.isAvailable()
-                        && outbound.isFree()
-                        && !throttle.isPausing()
-                        && call.isReady();
-            }
-        }
-
-        @Override
-        public boolean isWaitingForMemory() {
-            return outbound.isWaiting();
-        }
+    private final class BatchSubscriber extends TopicSubscriber {
 
         @Override
         public int readBytesMax() {
             synchronized (ConsumeStream.this) {
                 return (int) Math.max(1, Math.min(credit.bytes(), frameSize.next()));
             }
-        }
-
-        @Override
-        public Optional<Executor> socket() {
-            return socket;
         }
 
         /** Returns false, because gRPC copies the bytes into its own buffers before the send returns. */
@@ -325,6 +310,59 @@ public final class ConsumeStream implements ConsumeCall.Mode {
                 throttle.sent(slice.topic().name(), slice.records(), bytes);
                 return taken;
             }
+        }
+    }
+
+    private final class DecodingSubscriber extends TopicSubscriber implements MessageSubscriber {
+
+        @Override
+        public PartitionSlice.Taken take(PartitionSlice slice) {
+            synchronized (ConsumeStream.this) {
+                PartitionSlice.Taken taken = MessageSubscriber.super.take(slice);
+                owned.sent(OwnedKey.of(slice.topic(), slice.partition()), taken.nextOffset());
+                return taken;
+            }
+        }
+
+        @Override
+        public boolean canAccept(int bytes) {
+            return outbound.tryReserve(bytes);
+        }
+
+        @Override
+        public void deliver(Delivery delivery) {
+            Message message = RecordMessages.toProto(delivery);
+            credit.take(1, message.getPayload().size());
+            largeMessages.sent(
+                    message.getTopic(), delivery.partition(), delivery.offset(), message.getSerializedSize());
+            outbound.send(() -> call.onNext(RawResponse.of(
+                    ConsumeResponse.newBuilder().setMessage(message).build())));
+            throttle.sent(message.getTopic(), 1, delivery.record().remaining());
+        }
+    }
+
+    /** Receives one topic's messages and sends them on the shared call, using the shared credit. */
+    private abstract class TopicSubscriber implements Subscriber {
+
+        @Override
+        public boolean isReady() {
+            synchronized (ConsumeStream.this) {
+                return !hasEnded
+                        && credit.isAvailable()
+                        && outbound.isFree()
+                        && !throttle.isPausing()
+                        && call.isReady();
+            }
+        }
+
+        @Override
+        public boolean isWaitingForMemory() {
+            return outbound.isWaiting();
+        }
+
+        @Override
+        public Optional<Executor> socket() {
+            return socket;
         }
 
         @Override

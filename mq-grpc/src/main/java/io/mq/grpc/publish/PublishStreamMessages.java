@@ -92,7 +92,8 @@ public final class PublishStreamMessages {
         if (failure != null) {
             result.setPartition(frame.partition().orElse(0)).setFailed(StatusMapping.toFailed(failure));
         } else {
-            result.setPartition(published.partition().partition());
+            result.setPartition(published.partition().partition())
+                    .setTopicId(published.partition().topicId());
             if (published.isDuplicate()) {
                 result.setDuplicate(Duplicate.newBuilder().setBaseOffset(published.offset()));
             } else {
@@ -117,6 +118,7 @@ public final class PublishStreamMessages {
 
     public static PublishBatchResponse toProto(Published published) {
         return PublishBatchResponse.newBuilder()
+                .setTopicId(published.partition().topicId())
                 .setPartition(published.partition().partition())
                 .setBaseOffset(published.offset())
                 .setTimestamp(Times.toProto(published.appendTime()))

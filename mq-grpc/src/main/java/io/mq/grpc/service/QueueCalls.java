@@ -4,6 +4,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.mq.core.message.Bounds;
+import io.mq.core.queue.admin.Explanation;
 import io.mq.core.queue.admin.ListedMessage;
 import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.lease.LeasedBatch;
@@ -23,12 +25,15 @@ import io.mq.grpc.wire.ScheduleMessages;
 import io.mq.grpc.wire.Times;
 import io.mq.proto.CancelMatchingScheduledRequest;
 import io.mq.proto.CancelScheduledResponse;
+import io.mq.proto.ChangedMessages;
 import io.mq.proto.EditMessageRequest;
+import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.ListQueuedMessagesResponse;
 import io.mq.proto.ListScheduledRequest;
 import io.mq.proto.ListScheduledResponse;
 import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.QueuedMessages;
 import io.mq.proto.ReceiveRequest;
 import io.mq.proto.ReceiveResponse;
 import io.mq.proto.ResumeConsumerGroupResponse;
@@ -91,13 +96,7 @@ public final class QueueCalls {
                         done -> ResumeConsumerGroupResponse.getDefaultInstance()));
         methods.replace(
                 MessageQueueServiceGrpc.getExplainDeliveryMethod(),
-                unaryHandler(
-                        (session, request) -> session.queues()
-                                .explain(
-                                        request.getTopic(),
-                                        request.getConsumerGroup(),
-                                        new MessagePlace(request.getPartition(), request.getOffset())),
-                        BacklogMessages::toProto));
+                unaryHandler(QueueCalls::explain, BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getFreeMessagesMethod(),
                 unaryHandler(
@@ -109,13 +108,7 @@ public final class QueueCalls {
                         BacklogMessages::changed));
         methods.replace(
                 MessageQueueServiceGrpc.getSkipMessagesMethod(),
-                unaryHandler(
-                        (session, request) -> session.queues()
-                                .skip(
-                                        request.getTopic(),
-                                        request.getConsumerGroup(),
-                                        BacklogMessages.places(request.getMessagesList())),
-                        BacklogMessages::changed));
+                unaryHandler(QueueCalls::skip, Function.<ChangedMessages>identity()));
         methods.replace(
                 MessageQueueServiceGrpc.getEditMessageMethod(),
                 unaryHandler(QueueCalls::edit, BacklogMessages::toProto));
@@ -204,6 +197,32 @@ public final class QueueCalls {
                         ScheduleMessages.query(request.getTopic(), request.getCriteria(), request.getPageToken()),
                         request.getAll(),
                         request.getDryRun());
+    }
+
+    private static CompletableFuture<Explanation> explain(Session session, ExplainDeliveryRequest request) {
+        String group = request.getConsumerGroup();
+        MessagePlace place = new MessagePlace(request.getPartition(), request.getOffset());
+        return request.hasId()
+                ? session.queues().explain(request.getTopic(), group, request.getId())
+                : session.queues().explain(request.getTopic(), group, place);
+    }
+
+    private static CompletableFuture<ChangedMessages> skip(Session session, QueuedMessages request) {
+        String group = request.getConsumerGroup();
+        if (!request.hasId()) {
+            return session.queues()
+                    .skip(request.getTopic(), group, BacklogMessages.places(request.getMessagesList()))
+                    .thenApply(BacklogMessages::changed);
+        }
+        if (request.getMessagesCount() > 0) {
+            throw Bounds.invalid("id", "cannot be combined with messages");
+        }
+        return session.queues()
+                .cancel(request.getTopic(), group, request.getId())
+                .thenApply(result -> ChangedMessages.newBuilder()
+                        .setChanged(result.changed())
+                        .setCancelled(result.isCancelled())
+                        .build());
     }
 
     private static CompletableFuture<ListedMessage> edit(Session session, EditMessageRequest request) {

@@ -35,9 +35,13 @@ public final class Warnings {
                     auth.currentSession().partitionsWarning(request.getName(), request.getPartitions());
             return () -> warning;
         });
-        addFilter(
-                MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
-                request -> request.getSettings().getFilter());
+        add(MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), request -> {
+            boolean namesModeOrTopics = request.getSettings().getAckModeValue() != 0 || request.getTopicsCount() > 0;
+            Optional<String> creation =
+                    auth.currentSession().queues().creationWarning(request.getConsumerGroup(), namesModeOrTopics);
+            return () ->
+                    HyphenatedNames.warning(request.getSettings().getFilter()).or(() -> creation);
+        });
         addFilter(
                 MessageQueueServiceGrpc.getConsumeMethod(),
                 request -> request.getInit().getSelector());

@@ -100,6 +100,13 @@ public final class ConsumeMessages {
                 .build();
     }
 
+    /** Returns the first response of a Consume call in log mode. */
+    public static ConsumeResponse ready(ConsumeInit init, Duration heartbeatInterval) {
+        ConsumeResponse.Builder response = ready(init.getConsumerId(), heartbeatInterval, 0).toBuilder();
+        response.getReadyBuilder().setDecoded(init.getDecoded());
+        return response.build();
+    }
+
     public static RawResponse batches(PartitionSlice slice) {
         ByteBuffer bytes = slice.bytes();
         return () -> EncodedMessage.field(ConsumeResponse.BATCHES_FIELD_NUMBER, bytes, out -> {

@@ -107,6 +107,7 @@ public final class TransactionMessages {
         for (TransactionReceipt.Stored stored : result.stored()) {
             response.addPublished(TransactionPublished.newBuilder()
                     .setIndex(stored.index())
+                    .setTopicId(stored.topicId())
                     .setPartition(stored.partition())
                     .setBaseOffset(stored.baseOffset())
                     .setScheduleId(stored.scheduleId().orElse(""))

@@ -159,6 +159,21 @@ public final class QueueJson {
     public record Selection(
             @Schema(description = "1 to 1000") @Required List<Place> messages) {}
 
+    @Schema(additionalProperties = Schema.False.class)
+    public record Skip(
+            @Schema(description = "1 to 1000") List<Place> messages,
+
+            @Schema(description = "Instead of messages, the message id or schedule id of a message to cancel")
+            String id) {}
+
+    @Schema(requiredProperties = "changed")
+    public record Skipped(
+            @Schema(description = "The number of messages changed; messages in other states are ignored")
+            int changed,
+
+            @Schema(description = "With id, whether the message is cancelled, by this request or before it")
+            Boolean cancelled) {}
+
     @Schema(requiredProperties = "changed")
     public record Changed(
             @Schema(description = "The number of messages changed; messages in other states are ignored")

@@ -113,16 +113,23 @@ public class GroupsResource {
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
+        boolean namesModeOrTopics =
+                change.ackMode() != null || !change.topicsToAdd().isEmpty();
+        return configure(group, change, session.queues().creationWarning(group, namesModeOrTopics));
+    }
+
+    private CompletionStage<GroupConfig> configure(String group, GroupConfig change, Optional<String> warning) {
         return responder.of(
                 session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()),
-                settings -> GroupConfig.of(settings, HyphenatedNames.warning(settings.filter())));
+                settings -> GroupConfig.of(
+                        settings, HyphenatedNames.warning(settings.filter()).or(() -> warning)));
     }
 
     @PUT
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> put(@PathParam("group") String group, GroupConfig change) {
-        return alter(group, change);
+        return configure(group, change, Optional.empty());
     }
 
     @POST

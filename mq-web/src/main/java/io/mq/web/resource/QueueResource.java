@@ -3,6 +3,7 @@ package io.mq.web.resource;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.error.Failures;
+import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.queue.admin.FailureFilter;
 import io.mq.core.queue.admin.Listing;
@@ -29,13 +30,14 @@ import io.mq.web.representation.QueueJson.QueuedMessageList;
 import io.mq.web.representation.QueueJson.Redrive;
 import io.mq.web.representation.QueueJson.RedriveJob;
 import io.mq.web.representation.QueueJson.Selection;
+import io.mq.web.representation.QueueJson.Skip;
+import io.mq.web.representation.QueueJson.Skipped;
 import io.mq.web.representation.WorkJson.Receive;
 import io.mq.web.representation.WorkJson.Received;
 import io.mq.web.representation.WorkJson.Settle;
 import io.mq.web.representation.WorkJson.Settled;
 import io.mq.web.request.Field;
 import io.mq.web.request.OriginAttribute;
-import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import io.mq.web.transport.Exchange;
 import jakarta.enterprise.context.RequestScoped;
@@ -167,7 +169,12 @@ public class QueueResource {
             @PathParam("topic") String topic,
             @PathParam("group") String group,
             @QueryParam("partition") @DefaultValue("0") Integer partition,
-            @QueryParam("offset") @Required Long offset) {
+            @QueryParam("offset") Long offset,
+            @QueryParam("id") String id) {
+        requireEitherIdOr("offset", offset, id);
+        if (id != null) {
+            return responder.of(session.queues().explain(topic, group, id), Explained::of);
+        }
         return responder.of(session.queues().explain(topic, group, new MessagePlace(partition, offset)), Explained::of);
     }
 
@@ -260,9 +267,22 @@ public class QueueResource {
     @POST
     @Path("skip")
     @Consumes(MediaType.APPLICATION_JSON)
-    public CompletionStage<Changed> skip(
-            @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
-        return responder.of(session.queues().skip(topic, group, Place.read(selection.messages())), Changed::new);
+    public CompletionStage<Skipped> skip(
+            @PathParam("topic") String topic, @PathParam("group") String group, Skip request) {
+        requireEitherIdOr("messages", request.messages(), request.id());
+        return request.id() == null
+                ? responder.of(
+                        session.queues().skip(topic, group, Place.read(request.messages())),
+                        changed -> new Skipped(changed, null))
+                : responder.of(
+                        session.queues().cancel(topic, group, request.id()),
+                        result -> new Skipped(result.changed(), result.isCancelled()));
+    }
+
+    private static void requireEitherIdOr(String field, Object value, String id) {
+        if ((value == null) == (id == null)) {
+            throw Bounds.invalid(field, "or id is required, but not both");
+        }
     }
 
     @GET

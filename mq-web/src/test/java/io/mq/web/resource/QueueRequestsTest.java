@@ -24,6 +24,20 @@ class QueueRequestsTest extends RequestsThroughFollower {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
+    void messageIsExplainedAndCancelledByItsId() {
+        publish(2);
+        assertThat(call(200, "PATCH " + group, "{'backoff': '5m'}")).contains("did not exist");
+        String leased =
+                all("messageId", post("receive", "{'max': 1, 'wait': '10s'}")).get(0);
+        String waiting = leased.replaceAll("0$", "1");
+
+        assertThat(post("skip", "{'id': '" + leased + "'}")).contains("'changed':0", "'cancelled':false");
+        assertThat(post("skip", "{'id': '" + waiting + "'}")).contains("'changed':1", "'cancelled':true");
+        assertThat(post("skip", "{'id': '" + waiting + "'}")).contains("'changed':0", "'cancelled':true");
+        assertThat(get(queue + "/explain?id=" + waiting)).contains("'state':'skipped'");
+    }
+
+    @Test
     void settlementResultsAreReturnedInOrderAndCounted() {
         publish(6);
         call(200, "PUT " + group, "{'backoff': '5m'}");

@@ -12,6 +12,7 @@ import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.RedriveCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.command.transaction.TransactionParts.AckPart;
 import io.mq.core.message.DeliveryState;
@@ -245,9 +246,19 @@ public final class Backlog {
         List<Optional<DeliveryState>> states =
                 new ArrayList<>(command.settlements().size());
         for (MessageSettlement settlement : command.settlements()) {
-            states.add(transitions.settle(settlement, command.now(), command.retries()));
+            states.add(
+                    settlement.action() == SettlementAction.CANCEL && !hasReadUnderLock(settlement.offset())
+                            ? Optional.of(skipUnread(settlement.offset()))
+                            : transitions.settle(settlement, command.now(), command.retries()));
         }
         return states;
+    }
+
+    private DeliveryState skipUnread(long offset) {
+        passOver(offset, offset + 1, DeliveryState.SKIPPED);
+        early.add(offset);
+        moveTo(next);
+        return DeliveryState.SKIPPED;
     }
 
     /**

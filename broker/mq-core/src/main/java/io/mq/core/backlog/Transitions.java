@@ -94,7 +94,7 @@ final class Transitions {
 
     Optional<DeliveryState> settle(MessageSettlement settlement, long now, RetryPolicy retries) {
         if (dropsPartOfRange(settlement)) {
-            return UnreadableRanges.isolate(slots, settlement.offset(), settlement.endOffset())
+            return UnreadableRanges.isolate(slots, settlement.offset(), rangeEndOf(settlement))
                     .map(part -> end(part, DeliveryState.SKIPPED));
         }
         Slot slot = slots.find(settlement.offset());
@@ -103,8 +103,12 @@ final class Transitions {
                 : Optional.empty();
     }
 
+    private static long rangeEndOf(MessageSettlement settlement) {
+        return settlement.action() == SettlementAction.CANCEL ? settlement.offset() + 1 : settlement.endOffset();
+    }
+
     private boolean dropsPartOfRange(MessageSettlement settlement) {
-        Slot slot = settlement.endOffset() != 0 ? slots.covering(settlement.offset()) : null;
+        Slot slot = rangeEndOf(settlement) != 0 ? slots.covering(settlement.offset()) : null;
         return slot != null && slot.isRange();
     }
 
@@ -123,6 +127,7 @@ final class Transitions {
             case COMMIT -> slot.hold != null;
             case FREE -> (slot.status == Status.PARKED && !slot.isRange()) || slot.status == Status.DELAYED;
             case SKIP -> slot.status != Status.LEASED;
+            case CANCEL -> slot.status != Status.LEASED && !slot.status.isDead();
             case DISCARD_DEAD -> slot.status.isDead();
             case DISCARD_PARKED -> slot.status == Status.PARKED;
         };
@@ -152,7 +157,7 @@ final class Transitions {
             case FILTER -> end(slot, DeliveryState.FILTERED);
             case MISS -> end(slot, DeliveryState.REMOVED);
             case FREE -> slot.attributes().cause().isPresent() ? requeue(slot) : free(slot);
-            case SKIP, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
+            case SKIP, CANCEL, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
         };
     }
 

@@ -9,6 +9,10 @@ public final class ScheduleId {
 
     private ScheduleId() {}
 
+    public static boolean isValid(String id) {
+        return FORM.matcher(id).matches();
+    }
+
     public static String of(Place place) {
         return place.log().topicId() + "-" + place.log().name() + "-" + place.offset();
     }

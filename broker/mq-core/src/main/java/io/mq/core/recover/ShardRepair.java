@@ -115,6 +115,7 @@ final class ShardRepair {
             shard.forEachStranded(new StrandedCommands(state, results).rules(message -> unschedule(state, message)));
             transactions.finish(state);
             results.forEach((log, result) -> forgetLostMessages(state, log, result));
+            state.delayIndexes().history().forgetAll();
             report.scheduledKept(
                     state.delayIndexes().all().mapToLong(DelayIndex::waiting).sum());
         });

@@ -7,11 +7,15 @@ import io.mq.core.access.Resource.Kind;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.message.ScheduleId;
 import io.mq.core.queue.Queues;
+import io.mq.core.queue.admin.Cancellation;
 import io.mq.core.queue.admin.DiscardRequest;
 import io.mq.core.queue.admin.Explanation;
 import io.mq.core.queue.admin.FailureFilter;
@@ -115,6 +119,18 @@ public final class QueueSession {
                                 () -> broker.groups().configurer().alter(group, change, topics)));
     }
 
+    /**
+     * Returns a warning if {@link #alterGroup} would create the group, although the request looks like a mere change.
+     * Show it only if that call succeeds, which proves that the caller may know the group.
+     */
+    public Optional<String> creationWarning(String group, boolean namesModeOrTopics) {
+        return namesModeOrTopics || broker.knowsGroup(group)
+                ? Optional.empty()
+                : Optional.of(
+                        "consumer group '%s' did not exist, so this change has created it; delete it if its name is misspelt"
+                                .formatted(group));
+    }
+
     /** Pausing needs the permissions of a seek in all of the group's topics, because messages may expire meanwhile. */
     public CompletableFuture<GroupPause> pauseGroup(String group, Optional<Duration> duration) {
         return control("pause", group, () -> broker.groups().configurer().pause(group, duration));
@@ -186,6 +202,47 @@ public final class QueueSession {
                         group,
                         message,
                         () -> broker.groups().describe(group).members());
+    }
+
+    /** Like {@link #explain(String, String, MessagePlace)}, for a message id or a schedule id. */
+    public CompletableFuture<Explanation> explain(String topic, String group, String id) {
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
+        authorizer.requireVisible(Kind.GROUP, group);
+        return broker.queues()
+                .operations()
+                .identify(topic, id)
+                .thenCompose(message -> message.explain(
+                        group, () -> broker.groups().describe(group).members()));
+    }
+
+    /**
+     * Cancels a message by its id. A message that is still scheduled is cancelled for all groups, which needs {@code
+     * publish} on the topic. Any other is dropped from this group, which needs the permissions of {@link #skip}.
+     */
+    public CompletableFuture<Cancellation> cancel(String topic, String group, String id) {
+        if (!ScheduleId.isValid(id) || !authorizer.allows(Operation.PUBLISH, Kind.TOPIC, topic)) {
+            requireSeekPermission(topic, group);
+        }
+        return broker.queues().operations().identify(topic, id).thenCompose(message -> switch (message.stage()) {
+            case SCHEDULED -> cancelScheduled(topic, group, id);
+            case CANCELLED -> CompletableFuture.completedFuture(Cancellation.ALREADY_CANCELLED);
+            case APPENDED ->
+                move("skip", topic, group, queue -> {
+                    // The cancellation may add the topic to the group.
+                    session.groupAccess().requireFilterCovers(group, topic);
+                    return message.cancel(group);
+                });
+        });
+    }
+
+    /** Starts over if the message has left the schedule since its lookup, which can happen only once. */
+    private CompletableFuture<Cancellation> cancelScheduled(String topic, String group, String id) {
+        return session.schedule()
+                .cancel(topic, id)
+                .thenApply(done -> Cancellation.CANCELLED)
+                .exceptionallyCompose(failure -> Failures.hasReason(failure, Reason.MESSAGE_NOT_FOUND)
+                        ? cancel(topic, group, id)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     public CompletableFuture<Listing> list(String topic, String group, Listing.Request request) {

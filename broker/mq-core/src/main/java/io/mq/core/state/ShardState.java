@@ -109,7 +109,7 @@ public final class ShardState implements StateMachine {
         offsets = new GroupOffsets(logs, groups, transactions, this::backlogs, () -> listener);
         groupFences = new GroupFences(level, offsets);
         backlogs = new Backlogs(catalog, logs, offsets, level, () -> listener);
-        delayIndexes = new DelayIndexes(catalog, logs);
+        delayIndexes = new DelayIndexes(catalog, logs, level);
         deduplicationIds = new DeduplicationIds(catalog::find);
         schedules = new ScheduleState(catalog, keys, level);
         occurrences = new AppendedOccurrences(catalog, logs);

@@ -17,6 +17,7 @@ import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.queue.DelayIndex;
 import io.mq.core.state.queue.PriorityRanges;
+import io.mq.core.state.queue.ScheduleHistory;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.state.transaction.TransactionRow;
 import io.mq.core.storage.SegmentLog;
@@ -328,6 +329,10 @@ public final class StateView {
 
     public Stream<DelayIndex> delayIndexes() {
         return shards.stream().flatMap(shard -> shard.delayIndexes().all());
+    }
+
+    public ScheduleHistory scheduleHistory(Topic topic, int partition) {
+        return shards.get(topic.shardOf(partition)).delayIndexes().history();
     }
 
     public List<DelayIndex> delayIndexes(Topic topic, int partition) {

@@ -4,6 +4,7 @@ import io.mq.batch.Record;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.MessageId;
 import io.mq.core.queue.admin.ListedMessage;
 import io.mq.core.queue.admin.Listing;
 import io.mq.core.queue.admin.MessagePlace;
@@ -252,7 +253,11 @@ final class QueueWorkers {
                                 broker -> broker.queues().operations().free(topic, group.name(), List.of(place)));
                     } else {
                         group.mayHaveDropped(message);
-                        skip(group, List.of(place));
+                        if (place.offset() % 2 == 0) {
+                            skip(group, List.of(place));
+                        } else {
+                            cancel(group, place);
+                        }
                     }
                 });
     }
@@ -263,6 +268,18 @@ final class QueueWorkers {
         list(group, DeliveryState.PARKED, true).forEach(queued -> places.add(placeOf(queued)));
         group.owed().forEach(owed -> places.remove(new MessagePlace(owed.partition(), owed.offset())));
         return !places.isEmpty() && skip(group, places).isOk();
+    }
+
+    private void cancel(ModelGroup group, MessagePlace place) {
+        String topic = group.topic().name();
+        world.call("cancel " + place + " for " + group, broker -> {
+            String id =
+                    MessageId.of(broker.topics().describe(topic).topic().partition(place.partition()), place.offset());
+            return broker.queues()
+                    .operations()
+                    .identify(topic, id)
+                    .thenCompose(message -> message.cancel(group.name()));
+        });
     }
 
     private Reply<?> skip(ModelGroup group, List<MessagePlace> places) {

@@ -164,7 +164,7 @@ final class QueueModel {
                 }
                 message.state = DeliveryState.READY;
             }
-            case SKIP, DISCARD_DEAD, DISCARD_PARKED -> message.state = DeliveryState.SKIPPED;
+            case SKIP, CANCEL, DISCARD_DEAD, DISCARD_PARKED -> message.state = DeliveryState.SKIPPED;
             case RENEW, FILTER, MISS, COMMIT -> {}
         }
         return true;

@@ -283,11 +283,6 @@ public record GroupCommand(CliInvocation call) {
                     "'%1$s' is a log group; choose another name, or convert it permanently with 'mq group alter %1$s --queue'"
                             .formatted(name));
         }
-        if (isQueue && !isQueueWanted) {
-            throw ExitException.failed(
-                    "'%1$s' is a queue group; choose another name, or change its settings with 'mq group alter %1$s'"
-                            .formatted(name));
-        }
     }
 
     @Command(
@@ -476,11 +471,35 @@ public record GroupCommand(CliInvocation call) {
     void why(
             @Parameters(paramLabel = "GROUP") String name,
             @Parameters(paramLabel = "TOPIC") String topic,
-            @Parameters(paramLabel = "PARTITION:OFFSET") PartitionAndOffset place) {
-        Json explained = call.rest()
-                .get(Route.of("topics", topic, "groups", name, "explain")
-                        .with("partition", place.partition())
-                        .with("offset", place.offset()));
+            @Parameters(paramLabel = "PARTITION:OFFSET", description = "The message. Its id or schedule id also works.")
+                    String message) {
+        Route route = Route.of("topics", topic, "groups", name, "explain");
+        Json explained =
+                call.rest().get(message.indexOf('-') > 0 ? route.with("id", message) : withPlace(route, message));
         call.show(explained, report -> report.fields(explained, "state", "text"));
+    }
+
+    private static Route withPlace(Route route, String message) {
+        try {
+            PartitionAndOffset place = PartitionAndOffset.parse(message);
+            return route.with("partition", place.partition()).with("offset", place.offset());
+        } catch (IllegalArgumentException e) {
+            throw ExitException.usageError(e.getMessage() + ", or an id, such as 7-0-42");
+        }
+    }
+
+    @Command(name = "cancel", description = "Cancel a message by its id, unless it is leased or has ended.")
+    void cancel(
+            @Parameters(paramLabel = "GROUP") String name,
+            @Parameters(paramLabel = "TOPIC") String topic,
+            @Parameters(paramLabel = "ID", description = "The message id or schedule id that the publish returned.")
+                    String id) {
+        call.confirm("Cancel message " + id);
+        Json result = call.rest().send("POST", Route.of("topics", topic, "groups", name, "skip"), Json.of("id", id));
+        if (!result.text("cancelled").equals("true")) {
+            throw ExitException.failed(
+                    "message %s is leased or has ended; 'mq group why' shows its state".formatted(id));
+        }
+        call.done(result, "Message " + id + " is cancelled.");
     }
 }

@@ -221,7 +221,7 @@ public record TopicCommand(CliInvocation call) {
     @Command(
             name = "create",
             aliases = {"add", "declare"},
-            description = "Create a topic, unless it already exists with the same settings.")
+            description = "Create a topic, unless it already exists with the stated settings.")
     void create(@Parameters(paramLabel = "NAME") String name, @Mixin Settings settings) {
         boolean isNew = call.rest().create(Route.of("topics"), settings.toJson().with("name", name));
         call.done(

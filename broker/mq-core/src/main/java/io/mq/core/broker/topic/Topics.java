@@ -16,6 +16,7 @@ import io.mq.core.command.topic.CreateTopicCommand.Created;
 import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.command.topic.MirrorTopicCommand;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
 import io.mq.core.message.Bounds;
@@ -103,9 +104,9 @@ public final class Topics {
     }
 
     /**
-     * Creates a topic. Also succeeds if the topic already exists with the same settings.
+     * Creates a topic. Also succeeds if the topic already exists with the settings that the request states.
      *
-     * @param partitions the number of partitions; 0 means 1
+     * @param partitions the number of partitions; 0 means 1 for a new topic, and any number for an existing one
      * @throws BrokerException if the request is rejected immediately; later errors fail the future
      */
     public CompletableFuture<Created> create(String name, int partitions, TopicConfig requested) {
@@ -116,6 +117,12 @@ public final class Topics {
         return levels.raiseIfNew()
                 .thenCompose(raised -> journal.submit(new CreateTopicCommand(
                         name, wanted, config, segmentBytes, now(), shards.count(), hasTaggedSettings())))
+                // The command compares all settings, and must keep doing so for replicas of older releases.
+                .exceptionallyCompose(failure -> state.topic(name)
+                        .filter(present -> Failures.hasReason(failure, Reason.TOPIC_EXISTS))
+                        .map(new TopicDeclaration(partitions, requested)::requireMetBy)
+                        .map(present -> CompletableFuture.completedFuture(new Created(present, false)))
+                        .orElseGet(() -> CompletableFuture.failedFuture(failure)))
                 .thenCompose(created -> propagator.put(created.topic()).thenApply(reported -> created));
     }
 

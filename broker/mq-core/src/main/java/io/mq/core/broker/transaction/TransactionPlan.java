@@ -47,6 +47,7 @@ record TransactionPlan(int coordinator, Map<Integer, TransactionParts> parts, Li
             boolean isScheduled = batch.log().isSide();
             stored.add(new TransactionReceipt.Stored(
                     planned.index,
+                    batch.log().topicId(),
                     batch.log().main().partition(),
                     isScheduled ? Published.NO_OFFSET : batch.baseOffset(),
                     isScheduled ? Optional.of(ScheduleId.of(batch.place())) : Optional.empty(),

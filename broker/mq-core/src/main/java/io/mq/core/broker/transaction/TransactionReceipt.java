@@ -19,5 +19,6 @@ public record TransactionReceipt(boolean isDuplicate, List<Stored> stored, Insta
      * @param baseOffset -1 for scheduled messages
      * @param isDuplicate whether the position is that of an earlier publish with the same deduplication id
      */
-    public record Stored(int index, int partition, long baseOffset, Optional<String> scheduleId, boolean isDuplicate) {}
+    public record Stored(
+            int index, int topicId, int partition, long baseOffset, Optional<String> scheduleId, boolean isDuplicate) {}
 }

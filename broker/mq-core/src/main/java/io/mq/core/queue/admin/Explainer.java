@@ -30,6 +30,10 @@ import java.util.function.Supplier;
 
 /** Explains why a message was or was not delivered to a consumer group. Its methods may block on disk reads. */
 final class Explainer {
+    static final Explanation FORGOTTEN = Explanation.of(
+            DeliveryState.DONE,
+            "The group is done with the message. The history no longer records whether it was acknowledged, skipped or expired.");
+
     private final QueueContext context;
     private final Dispatchers dispatchers;
     private final Topic topic;
@@ -72,10 +76,7 @@ final class Explainer {
         return backlog.find(place.offset())
                 .map(item -> explain(backlog, item))
                 .or(() -> backlog.finalStateOf(place.offset()).map(this::ended))
-                .orElseGet(
-                        () -> unlessFiltered(
-                                place,
-                                "The group is done with the message. The history no longer records whether it was acknowledged, skipped or expired."));
+                .orElseGet(() -> unlessFiltered(place, FORGOTTEN.text()));
     }
 
     /** Explains a message that the queue has not read from the log yet. */
@@ -175,7 +176,7 @@ final class Explainer {
                     case EXPIRED ->
                         "The message has expired: its time to live ended before the group was done with it.";
                     case SKIPPED ->
-                        "The message was skipped: by a seek or a purge, manually, or because the group started at a later offset.";
+                        "The message was skipped: by a seek, a purge or a cancellation, manually, or because the group started at a later offset.";
                     case REMOVED ->
                         "Retention, a purge or a trim deleted the message before the group consumed it. To keep messages longer, increase the retention or, for queue groups, set the topic's keep_unsettled.";
                     case DEAD -> "The message is dead, and its dead letter is no longer retained.";

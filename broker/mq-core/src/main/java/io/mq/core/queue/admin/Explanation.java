@@ -30,6 +30,22 @@ public record Explanation(
         String reason,
         Optional<MessagePlace> deadLetter) {
 
+    static Explanation scheduled(Optional<Instant> due) {
+        String text = "The message is scheduled, and is appended to the topic %s."
+                .formatted(due.map(time -> "at " + time).orElse("when it is due"));
+        return new Explanation(
+                DeliveryState.DELAYED,
+                text,
+                0,
+                Optional.empty(),
+                due,
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.empty(),
+                "",
+                Optional.empty());
+    }
+
     static Explanation of(DeliveryState state, String text) {
         return of(state, text, Optional.empty());
     }

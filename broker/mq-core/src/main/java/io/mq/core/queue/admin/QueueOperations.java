@@ -57,6 +57,14 @@ public final class QueueOperations {
                         .explain(message, members.get())));
     }
 
+    /** Looks up a message id or a schedule id. Fails with {@code MESSAGE_NOT_FOUND} unless the topic has issued it. */
+    public CompletableFuture<IdentifiedMessage> identify(String topic, String id) {
+        return context.host()
+                .caughtUp()
+                .thenCompose(done -> context.query(() -> new IdentifiedMessage(
+                        context, dispatchers, context.state().requireTopic(topic), id)));
+    }
+
     public CompletableFuture<Listing> list(String topicName, String group, Listing.Request request) {
         Supplier<CompletableFuture<Listing>> listing = () -> context.upToDate(group, topicName)
                 .thenCompose(

@@ -1,6 +1,7 @@
 package io.mq.core.state.queue;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.queue.StoreDueTimesCommand;
 import io.mq.core.command.queue.UnscheduleCommand;
@@ -11,6 +12,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.state.log.LogUser;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
@@ -37,12 +39,19 @@ public final class DelayIndexes implements StatePart, LogUser {
 
     private final Catalog catalog;
     private final Logs logs;
+    private final FeatureLevel level;
     private final Map<PartitionId, DelayIndex> byLog = new ConcurrentHashMap<>();
     private final TableChanges<PageKey, ByteBuffer> changes = new TableChanges<>();
+    private final ScheduleHistory history = new ScheduleHistory(changes);
 
-    public DelayIndexes(Catalog catalog, Logs logs) {
+    public DelayIndexes(Catalog catalog, Logs logs, FeatureLevel level) {
         this.catalog = catalog;
         this.logs = logs;
+        this.level = level;
+    }
+
+    public ScheduleHistory history() {
+        return history;
     }
 
     public Stream<DelayIndex> all() {
@@ -97,8 +106,14 @@ public final class DelayIndexes implements StatePart, LogUser {
         if (!command.messages().stream().allMatch(this::isWaiting)) {
             return false;
         }
-        if (command.batch().isPresent()) {
-            append(command.partition(), command.batch().get());
+        Optional<RecordBatch> batch = command.batch();
+        long baseOffset = batch.isPresent() ? append(command.partition(), batch.get()) : ScheduleHistory.CANCELLED;
+        // A batch lacks the messages that a recovery has lost, and the offsets of the others are then unknown.
+        boolean isComplete =
+                batch.isEmpty() || batch.get().count() == command.messages().size();
+        if (isComplete && level.level() >= FeatureLevels.RELEASE_0_6) {
+            // The history comes first, so that a reader finds a message either there or in its index.
+            history.add(command.messages(), baseOffset);
         }
         command.messages().stream()
                 .collect(Collectors.groupingBy(Place::log, Collectors.mapping(Place::offset, Collectors.toList())))
@@ -121,6 +136,7 @@ public final class DelayIndexes implements StatePart, LogUser {
 
     @Override
     public void removeTopic(Topic topic) {
+        history.removeTopic(topic.id());
         topic.logs().map(byLog::remove).filter(Objects::nonNull).forEach(delayIndex -> {
             delayIndex.clear();
             delayIndex.takeChanges(changes);
@@ -129,8 +145,13 @@ public final class DelayIndexes implements StatePart, LogUser {
 
     @Override
     public void load(StateImage image) {
-        PageTables.byOwner(image.rows(PAGES), PageKey::partition)
-                .forEach((log, pages) -> byLog.put(log, new DelayIndex(log, pages)));
+        PageTables.byOwner(image.rows(PAGES), PageKey::partition).forEach((log, pages) -> {
+            if (log.equals(ScheduleHistory.OWNER)) {
+                history.load(pages);
+            } else {
+                byLog.put(log, new DelayIndex(log, pages));
+            }
+        });
     }
 
     @Override
@@ -142,5 +163,6 @@ public final class DelayIndexes implements StatePart, LogUser {
     @Override
     public void clear() {
         byLog.clear();
+        history.load(Map.of());
     }
 }

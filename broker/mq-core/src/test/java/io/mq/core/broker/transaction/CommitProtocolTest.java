@@ -66,7 +66,7 @@ class CommitProtocolTest {
 
                 assertThat(cluster.deliver(Integer.MAX_VALUE)).isOne();
                 assertThat(receipt.join().stored())
-                        .containsExactly(new TransactionReceipt.Stored(0, partition, 0, Optional.empty(), false));
+                        .containsExactly(new TransactionReceipt.Stored(0, 1, partition, 0, Optional.empty(), false));
             }
         }
     }

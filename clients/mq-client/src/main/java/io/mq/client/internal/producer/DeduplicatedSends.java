@@ -84,8 +84,13 @@ final class DeduplicatedSends {
         sendNext(sender);
     }
 
-    private Published result(int partition, long offset, boolean isDuplicate) {
-        return new Published(partition, offset, isDuplicate ? Optional.empty() : durability, isDuplicate);
+    private Published result(int topicId, int partition, long offset, boolean isDuplicate) {
+        return new Published(partition, offset, isDuplicate ? Optional.empty() : durability, isDuplicate, topicId);
+    }
+
+    /** The duplicate of a scheduled message has no message id. */
+    private static int topicIdOf(String messageId) {
+        return messageId.isEmpty() ? 0 : Integer.parseInt(messageId.substring(0, messageId.indexOf('-')));
     }
 
     /** The attempts to store one batch. */
@@ -136,7 +141,11 @@ final class DeduplicatedSends {
             return Unary.callOnLoop(connection, MessageQueueServiceGrpc.getPublishMethod(), request)
                     .thenApply(response -> {
                         durability = ProtoEnums.durability(response.getDurability());
-                        return List.of(result(response.getPartition(), response.getOffset(), response.getDuplicate()));
+                        return List.of(result(
+                                topicIdOf(response.getMessageId()),
+                                response.getPartition(),
+                                response.getOffset(),
+                                response.getDuplicate()));
                     });
         }
 
@@ -152,7 +161,8 @@ final class DeduplicatedSends {
             }
             return Unary.callOnLoop(connection, MessageQueueServiceGrpc.getTransactMethod(), request.build())
                     .thenApply(response -> response.getPublishedList().stream()
-                            .map(each -> result(each.getPartition(), each.getBaseOffset(), each.getDuplicate()))
+                            .map(each -> result(
+                                    each.getTopicId(), each.getPartition(), each.getBaseOffset(), each.getDuplicate()))
                             .toList());
         }
 

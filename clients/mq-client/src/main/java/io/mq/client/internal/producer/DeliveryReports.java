@@ -33,11 +33,16 @@ final class DeliveryReports {
      * @param durability the durability achieved, or empty if the server did not report it
      */
     void stored(
-            PendingBatch batch, int partition, long baseOffset, Optional<Durability> durability, boolean duplicate) {
+            PendingBatch batch,
+            int topicId,
+            int partition,
+            long baseOffset,
+            Optional<Durability> durability,
+            boolean duplicate) {
         report(
                 batch,
-                (index, callback) ->
-                        callback.completed(new Published(partition, baseOffset + index, durability, duplicate), null));
+                (index, callback) -> callback.completed(
+                        new Published(partition, baseOffset + index, durability, duplicate, topicId), null));
     }
 
     /** Reports a batch whose messages each have their own result. */

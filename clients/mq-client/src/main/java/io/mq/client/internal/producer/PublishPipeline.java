@@ -247,9 +247,22 @@ final class PublishPipeline implements PublishSession.Owner {
         switch (result.getOutcomeCase()) {
             case WRITTEN -> {
                 Written written = result.getWritten();
-                stored(sender, batch, written.getBaseOffset(), ProtoEnums.durability(written.getDurability()), false);
+                stored(
+                        sender,
+                        batch,
+                        result.getTopicId(),
+                        written.getBaseOffset(),
+                        ProtoEnums.durability(written.getDurability()),
+                        false);
             }
-            case DUPLICATE -> stored(sender, batch, result.getDuplicate().getBaseOffset(), Optional.empty(), true);
+            case DUPLICATE ->
+                stored(
+                        sender,
+                        batch,
+                        result.getTopicId(),
+                        result.getDuplicate().getBaseOffset(),
+                        Optional.empty(),
+                        true);
             case FAILED -> failed(sender, batch, Errors.of(result.getFailed()));
             case OUTCOME_NOT_SET -> session.restart("the server sent a result type that this client does not support");
         }
@@ -259,13 +272,14 @@ final class PublishPipeline implements PublishSession.Owner {
     private void stored(
             PartitionSender sender,
             PendingBatch batch,
+            int topicId,
             long baseOffset,
             Optional<Durability> durability,
             boolean duplicate) {
         retry.reset();
         sender.stored(batch);
         progress.advanced(!frames.isEmpty());
-        reports.stored(batch, sender.partition(), baseOffset, durability, duplicate);
+        reports.stored(batch, topicId, sender.partition(), baseOffset, durability, duplicate);
     }
 
     private void failed(PartitionSender sender, PendingBatch batch, MqException why) {

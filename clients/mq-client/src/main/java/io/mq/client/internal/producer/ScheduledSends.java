@@ -148,7 +148,8 @@ public final class ScheduledSends {
                 response.getPartition(),
                 Fields.unlessEmpty(response.getScheduleId()),
                 response.getOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(response.getOffset()),
-                response.getDuplicate());
+                response.getDuplicate(),
+                response.getScheduleId().isEmpty() ? response.getMessageId() : response.getScheduleId());
     }
 
     public CompletableFuture<Void> cancel(String scheduleId) {
