@@ -59,6 +59,7 @@ final class StatusCollector implements MultiCollector {
         addTopics(all);
         addGroups(all);
         addConnections(all);
+        all.addAll(ScheduleMetricSnapshots.of(broker.schedules().statistics()));
         all.addAll(BackupMetricSnapshots.of(
                 broker.snapshots().status(), broker.clock().latest().instant()));
         all.add(gauge(

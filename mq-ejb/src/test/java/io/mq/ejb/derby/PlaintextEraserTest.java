@@ -4,12 +4,18 @@ import static io.mq.core.state.TransactionCommandMix.header;
 import static io.mq.core.state.TransactionCommandMix.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.ScheduleCommandMix;
 import io.mq.core.command.transaction.TransactionParts;
 import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Schedule;
+import io.mq.core.message.ScheduleKey;
 import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.schedule.ScheduleState;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.TableDelta;
@@ -55,6 +61,22 @@ class PlaintextEraserTest {
             }
         }
         return found;
+    }
+
+    @Test
+    void plaintextOfADeletedScheduleIsErasedWhenEncryptionIsEnabled() throws IOException {
+        ScheduleKey key = new ScheduleKey(1, "s");
+        Schedule schedule =
+                ScheduleCommandMix.schedule(key, 0).withTemplate(RecordBatch.of(List.of(Records.record(SECRET))));
+        try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
+            store.save(change(ScheduleState.DECLARED, Set.of(), Map.of(key, schedule)));
+            store.save(change(ScheduleState.DECLARED, Set.of(key), Map.of()));
+            assertThat(filesWithSecret()).isNotEmpty();
+
+            store.save(change(FeatureLevel.NUMBERS, Set.of(), Map.of("master_key", 1L)));
+
+            assertThat(filesWithSecret()).isEmpty();
+        }
     }
 
     @Test

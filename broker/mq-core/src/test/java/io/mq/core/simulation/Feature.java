@@ -43,7 +43,8 @@ enum Feature {
     GROUP_CONTROLS(25),
     FEW_KEYS(30),
     CHECKPOINT_ERRORS(25),
-    IDLE_GROUPS(20);
+    IDLE_GROUPS(20),
+    SCHEDULES(20);
 
     /** The percentage of seeds that have the feature. */
     final int percent;

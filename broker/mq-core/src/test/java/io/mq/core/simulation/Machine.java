@@ -127,10 +127,15 @@ final class Machine {
         BrokerConfig config = scenario.brokerConfig(store);
         BrokerPlatform platform = platform();
         membership = new SimulatedMembership(scheduler, platform.disk(), raftLogs);
-        Reply<Broker> started = run(() -> CompletableFuture.completedFuture(
-                scenario.has(Feature.SHARDS)
-                        ? Broker.open(config, platform, this::checkpointStore, membership)
-                        : Broker.open(config, platform, this::checkpointStore)));
+        Reply<Broker> started = run(() -> {
+            Broker opened = scenario.has(Feature.SHARDS)
+                    ? Broker.open(config, platform, this::checkpointStore, membership)
+                    : Broker.open(config, platform, this::checkpointStore);
+            if (scenario.has(Feature.SCHEDULES)) {
+                opened.schedules().start((owner, topic) -> bytes -> {});
+            }
+            return CompletableFuture.completedFuture(opened);
+        });
         scheduler.trace().add("start: " + started);
         broker = started.value();
         if (!started.isOk()) {

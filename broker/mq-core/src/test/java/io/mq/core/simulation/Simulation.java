@@ -31,6 +31,7 @@ public final class Simulation {
     private final Administrator administrator;
     private final GroupControls controls;
     private final PassingGroups passingGroups;
+    private final RepeatingSchedules schedules;
     private final Backups backups;
     private final Disasters disasters;
 
@@ -51,10 +52,12 @@ public final class Simulation {
         administrator = new Administrator(world);
         controls = new GroupControls(world);
         passingGroups = new PassingGroups(world, administrator);
+        schedules = new RepeatingSchedules(world);
         backups = new Backups(world);
         disasters = new Disasters(world, backups, administrator, lost -> {
             publishers.restart(lost);
             passingGroups.restart();
+            schedules.restart();
             producers.restart();
             kafkaProducers.restart();
             workers.restart();
@@ -105,6 +108,7 @@ public final class Simulation {
         if (scenario.has(Feature.GROUP_CONTROLS)) {
             world.groups().forEach(controls::lift);
         }
+        schedules.finish();
         passingGroups.awaitExpiry();
         if (scenario.has(Feature.FEW_KEYS)) {
             onGroup(true, busyKeys::checkPassing).run();
@@ -137,6 +141,7 @@ public final class Simulation {
         add(3, onTopic(coordinator::work), Feature.KAFKA);
         add(3, onTopic(readers::readAll), Feature.COMPACTION);
         add(1, publishers::scheduleMany, Feature.DELAY, Feature.LARGE_BATCHES);
+        add(8, schedules::work, Feature.SCHEDULES);
         add(2, publishers::cancelScheduled, Feature.DELAY);
         add(4, onTopic(publishers::awaitDue), Feature.DELAY);
         add(4, onTopic(passingGroups::use), Feature.IDLE_GROUPS);

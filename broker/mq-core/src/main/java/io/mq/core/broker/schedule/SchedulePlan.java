@@ -85,14 +85,18 @@ final class SchedulePlan {
     /** Applies the policy for missed occurrences. Returns whether any was left out. */
     boolean skipMissed(long now) {
         long first = dueAt;
-        if (now - first <= GRACE_MILLIS_MIN
-                || now - first
-                        <= Math.min(GRACE_MILLIS_MAX, (recurrence.next(first, progress.anchor()) - first) / 10)) {
+        if (now - first <= GRACE_MILLIS_MIN || isRecent(first, now)) {
             return false;
         }
-        long after = schedule.missed() == MissedPolicy.ONE ? recurrence.latest(now, progress.anchor()) - 1 : now;
-        dueAt = nextAfter(recurrence, progress, after);
+        long latest = recurrence.latest(now, progress.anchor());
+        boolean keepsLatest = schedule.missed() == MissedPolicy.ONE || isRecent(latest, now);
+        dueAt = nextAfter(recurrence, progress, keepsLatest ? latest - 1 : now);
         return dueAt != first;
+    }
+
+    private boolean isRecent(long occurrence, long now) {
+        long period = recurrence.next(occurrence, progress.anchor()) - occurrence;
+        return now - occurrence <= Math.min(GRACE_MILLIS_MAX, period / 10);
     }
 
     /** Returns whether occurrences are being left out because the clock has passed their times before. */

@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 
 /**
  * Publishes the occurrences of all schedules while this node leads the catalog shard. An occurrence is first triggered
@@ -171,8 +172,9 @@ final class ScheduleRunner {
             isBusy = false;
             failure = thrown == null ? null : Failures.cause(thrown).getMessage();
             nextPassAt = 0;
-            if (thrown == null) {
-                tick();
+            // Only ticks trigger. Otherwise schedules with scattered due times would keep the thread busy.
+            if (thrown == null && shards.catalog().leadership().isLeading()) {
+                new Pass(clock.millis()).appendPending();
             }
         }
 
@@ -187,6 +189,7 @@ final class ScheduleRunner {
         private final Map<PartitionId, Outbox> outboxes = new LinkedHashMap<>();
         private final Map<Use, OwnerAccess.Grant> grants = new HashMap<>();
         private final Map<Use, BrokerException> refusals = new HashMap<>();
+        private final Map<OwnerAccess.Grant, BrokerException> overQuota = new HashMap<>();
         private final Map<ScheduleKey, Problem> problems = new HashMap<>();
         private final List<Trigger> triggers = new ArrayList<>();
         private final List<String> missed = new ArrayList<>();
@@ -202,12 +205,7 @@ final class ScheduleRunner {
         /** Returns when the next pass is needed, unless something changes. */
         long run() {
             List<StoredSchedule> all = state.all();
-            // A topic is looked up once, so that an outbox gets either all of its occurrences or none.
-            Map<Integer, Optional<Topic>> topics = new HashMap<>();
-            for (StoredSchedule stored : all) {
-                topics.computeIfAbsent(stored.key().topicId(), shards.state()::topic)
-                        .ifPresent(topic -> visit(topic, stored));
-            }
+            forEach(all, this::visit);
             submitTriggers();
             submitAppends();
             if (plans.size() > all.size() - paused) {
@@ -224,6 +222,20 @@ final class ScheduleRunner {
             report = new Report(all.size(), paused, problems);
             task.endRun();
             return wakeAt;
+        }
+
+        void appendPending() {
+            forEach(state.all(), this::tryAddToOutbox);
+            submitAppends();
+        }
+
+        private void forEach(List<StoredSchedule> all, BiConsumer<Topic, StoredSchedule> action) {
+            // A topic is looked up once, so that an outbox gets either all of its occurrences or none.
+            Map<Integer, Optional<Topic>> topics = new HashMap<>();
+            for (StoredSchedule stored : all) {
+                topics.computeIfAbsent(stored.key().topicId(), shards.state()::topic)
+                        .ifPresent(topic -> action.accept(topic, stored));
+            }
         }
 
         private void visit(Topic topic, StoredSchedule stored) {
@@ -279,7 +291,7 @@ final class ScheduleRunner {
                 }
             }
             if (plan.dueAt() <= now) {
-                grant.charge(plan.messageBytes());
+                charge(grant, plan);
                 sequenceAfter = Math.max(
                         sequenceAfter, outboxOf(topic, plan.partition()).appended());
                 triggers.add(new Trigger(stored.key(), stored.progress().revision(), plan.dueAt(), plan.partition()));
@@ -315,6 +327,18 @@ final class ScheduleRunner {
                 return grants.computeIfAbsent(use, key -> owners.authorize(key.owner, key.topic));
             } catch (BrokerException e) {
                 refusals.put(use, e);
+                throw e;
+            }
+        }
+
+        private void charge(OwnerAccess.Grant grant, SchedulePlan plan) {
+            if (overQuota.containsKey(grant)) {
+                throw overQuota.get(grant);
+            }
+            try {
+                grant.charge(plan.messageBytes());
+            } catch (BrokerException e) {
+                overQuota.put(grant, e);
                 throw e;
             }
         }
