@@ -38,6 +38,23 @@ const commands = {
     const { partition, offset, duplicate } = await client.publish(topic, payload, options);
     return `${partition}:${offset}${duplicate ? ' duplicate' : ''}`;
   },
+  publishForId: async (topic, payload, options) => (await client.publish(topic, payload, options)).id,
+  status: async (topic, group, id) => (await client.status(topic, group, id)).state,
+  async fill(topic, count) {
+    for (let number = 0; number < count; number++) await client.enqueue(topic, String(number), { key: `k${number}` });
+    await client.flush();
+  },
+  // Leaves the group after `count` messages. Reads at full speed once it may proceed.
+  async consumeSlowly(topic, group, count) {
+    const consumer = client.consumer(topic, group);
+    for await (const message of consumer) {
+      report('consumed', label(message));
+      if (!existsSync('proceed')) await sleep(100);
+      if (--count > 0) continue;
+      await consumer.commit();
+      break;
+    }
+  },
   async enqueue(topic, payload, options) {
     await client.enqueue(topic, payload, options);
   },

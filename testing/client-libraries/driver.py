@@ -74,6 +74,29 @@ class Commands:
         published = await result(self.client.publish(topic, payload, **options))
         return f"{published.partition}:{published.offset}{' duplicate' if published.duplicate else ''}"
 
+    async def publish_for_id(self, topic: str, payload: str, **options: Any) -> Any:
+        return (await result(self.client.publish(topic, payload, **options))).id
+
+    async def status(self, topic: str, group: str, id: str) -> Any:
+        return (await result(self.client.status(topic, group, id))).state
+
+    async def cancel(self, topic: str, group: str, id: str) -> str:
+        return json.dumps(await result(self.client.cancel(topic, group, id)))
+
+    async def fill(self, topic: str, count: int) -> None:
+        for number in range(count):
+            await self.enqueue(topic, str(number), key=f"k{number}")
+        await result(self.client.flush())
+
+    async def consume_slowly(self, topic: str, group: str, count: int) -> None:
+        """Leaves the group after `count` messages. Reads at full speed once it may proceed."""
+        consumer = self.client.consumer(topic, group)
+        for _ in range(count):
+            report("consumed", label(next(consumer) if self.blocks else await anext(consumer)))
+            await asyncio.sleep(0 if PROCEED.exists() else 0.1)
+        await result(consumer.commit())
+        await result(consumer.close())
+
     async def enqueue(self, topic: str, payload: str, **options: Any) -> None:
         await result(self.client.enqueue(topic, payload, **options))
 

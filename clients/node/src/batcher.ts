@@ -147,8 +147,12 @@ export class TopicBatcher {
 
   async #sendBatch(partition: number, messages: Outgoing[], deadline: number): Promise<void> {
     try {
-      let offset = await this.#writer.writeBatch(partition, encodeBatch(messages), deadline);
-      for (const message of messages) this.outcomes.stored(message, { partition, offset: offset++, duplicate: false });
+      const { topicId, baseOffset } = await this.#writer.writeBatch(partition, encodeBatch(messages), deadline);
+      let offset = baseOffset.toNumber();
+      for (const message of messages) {
+        const id = topicId ? `${topicId}-${partition}-${offset}` : '';
+        this.outcomes.stored(message, { id, partition, offset: offset++, duplicate: false });
+      }
     } catch (error) {
       if (error instanceof InvalidArgumentError && !error.outcomeUnknown && messages.length > 1) {
         // One invalid message must not fail the others.

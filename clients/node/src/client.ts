@@ -1,6 +1,7 @@
 import { checkChoice, checkFlag, checkInteger, checkName, checkOptions } from './checks';
 import { Connection } from './connection';
 import { Consumer } from './consumer';
+import { cancel, type JobStatus, status } from './ids';
 import type { Handler, Payload, Published } from './messages';
 import type { ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions } from './options';
 import { Outgoing } from './outgoing';
@@ -56,7 +57,20 @@ export class Client {
     return consumer;
   }
 
-  /** Creates a topic. Also succeeds if it exists with the same settings. */
+  /** Returns a job's state in a group. `id` is the `id` of the result of its publish. */
+  status(topic: string, group: string, id: string): Promise<JobStatus> {
+    return status(this.#connection, topic, group, id);
+  }
+
+  /**
+   * Returns whether the job is cancelled, now or earlier. That is too late once it is leased or has ended. A job that is
+   * still scheduled is cancelled for all groups.
+   */
+  cancel(topic: string, group: string, id: string): Promise<boolean> {
+    return cancel(this.#connection, topic, group, id);
+  }
+
+  /** Creates a topic. Also succeeds if it exists with the stated settings. */
   async createTopic(name: string, settings: TopicSettings = {}): Promise<void> {
     await this.#connection.call(pb.service.CreateTopic, topicRequest(name, settings));
   }
@@ -72,7 +86,7 @@ export class Client {
     });
   }
 
-  /** Changes the given settings, and keeps the others. */
+  /** Changes the given settings, and keeps the others. Creates a missing group, and logs a warning. */
   async alterGroup(group: string, settings: GroupSettings): Promise<void> {
     const request = { consumerGroup: checkName('group', group), settings: groupSettings(settings) };
     await this.#connection.call(pb.service.AlterConsumerGroup, request);

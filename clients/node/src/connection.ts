@@ -1,3 +1,4 @@
+import type { Metadata } from '@grpc/grpc-js';
 import type { Channel } from './channel';
 import { checkInteger, TIMER_MILLIS_MAX } from './checks';
 import { Credentials } from './credentials';
@@ -51,6 +52,8 @@ export class Connection {
         channel.makeUnaryRequest(path, () => encoded, responseDeserialize, request, metadata, options, (error, response) => {
           if (error) reject(this.#failed(channel, fromStatus(error)));
           else resolve(response as Response);
+        }).on('metadata', (headers: Metadata) => {
+          for (const warning of headers.get('mq-warning')) this.logger.warn(`The server warns: ${String(warning)}`);
         });
       });
     };

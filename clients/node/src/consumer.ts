@@ -1,15 +1,24 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { checkChoice, checkName, checkNoOthers } from './checks';
 import type { Connection } from './connection';
 import { ConflictError, MqError } from './errors';
+import { LogStream } from './log-stream';
 import { Message } from './messages';
 import type { ConsumerOptions } from './options';
+import { Deferred } from './promises';
 import * as pb from './proto';
 import { Reconnects } from './retry';
-import type { Stream } from './stream';
 
 /** Bounds the work that is repeated after a crash. */
 const COMMIT_INTERVAL_MILLIS = 1000;
+
+/** What to commit once a message is processed. Subscribe has neither a stream for commits nor generations. */
+interface Position {
+  partition: number;
+  offset: number;
+  stream?: LogStream | undefined;
+  generation?: string | undefined;
+}
 
 /**
  * Iterates over the messages of this member's partitions. Uncommitted ones come again after a reconnect. The consumer
@@ -18,14 +27,19 @@ const COMMIT_INTERVAL_MILLIS = 1000;
 export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
   readonly #connection: Connection;
   readonly #name: string;
-  readonly #request: pb.SubscribeRequest;
+  readonly #request: pb.SubscribeRequest & { topic: string };
   readonly #autoCommit: boolean;
   readonly #onClosed: () => void;
-  readonly #messages = this.#readStreams();
-  /** The offset after the last processed message, by partition. */
-  readonly #uncommitted = new Map<number, number>();
-  #stream: Stream<pb.SubscribeRequest, pb.Message> | undefined;
-  #current: Message<Data> | undefined;
+  readonly #messages = this.#iterate();
+  readonly #uncommitted = new Map<number, Position>();
+  /** The handovers that wait for the current message, by partition. */
+  readonly #revoked = new Map<number, () => Promise<void>>();
+  #buffer: { message: Message<Data>; position: Position }[] = [];
+  #arrived = new Deferred();
+  #requested = new Deferred();
+  #stream: { cancel(): void } | undefined;
+  #current: Position | undefined;
+  #failure: { error: unknown } | undefined;
   #closing: Promise<void> | undefined;
 
   /** @internal */
@@ -51,6 +65,7 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
   async commit(): Promise<void> {
     this.#markProcessed();
     await this.#commitProcessed();
+    this.#startHandovers();
   }
 
   /** Ends the iteration and leaves the group. With `autoCommit`, commits all but the current message. */
@@ -61,47 +76,118 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
   async #leave(): Promise<void> {
     if (this.#autoCommit) await this.#commitOrWarn();
     this.#stream?.cancel();
+    this.#arrived.resolve();
+    this.#requested.resolve();
     this.#onClosed();
   }
 
-  async *#readStreams(): AsyncGenerator<Message<Data>, void> {
-    const reconnects = new Reconnects(this.#name, this.#connection.logger);
+  async *#iterate(): AsyncGenerator<Message<Data>, void> {
     if (this.#autoCommit) void this.#commitPeriodically();
+    this.#readUntilFailure().catch((error: unknown) => {
+      this.#failure = { error };
+      this.#arrived.resolve();
+    });
     try {
       while (!this.#closing) {
-        try {
-          yield* this.#readStream(reconnects);
-        } catch (error) {
-          this.#stream?.cancel();
-          if (!this.#closing) await reconnects.pauseOrThrow(error);
-          // The next stream starts at the committed offsets.
-          if (this.#autoCommit && !this.#closing) await this.#commitOrWarn();
+        if (this.#failure) throw this.#failure.error;
+        const next = this.#buffer.shift();
+        if (!next) {
+          this.#requested.resolve();
+          await (this.#arrived = new Deferred()).promise;
+          continue;
         }
+        this.#current = next.position;
+        next.position.stream?.returnCredit(next.message.payload);
+        yield next.message;
+        this.#markProcessed();
+        this.#startHandovers();
+        await setImmediate(); // Commits and revocations must also proceed if the caller never waits.
       }
     } finally {
       await this.close();
-      this.#stream?.cancel(); // It may have opened during the close.
     }
   }
 
-  /** Uses Subscribe, for which the server decompresses batches. */
-  async *#readStream(reconnects: Reconnects): AsyncGenerator<Message<Data>, void> {
+  async #readUntilFailure(): Promise<void> {
+    const reconnects = new Reconnects(this.#name, this.#connection.logger);
+    while (!this.#closing) {
+      try {
+        await this.#consumeIfSupported(reconnects);
+        await this.#subscribe(reconnects);
+      } catch (error) {
+        this.#stream?.cancel();
+        this.#buffer = [];
+        if (!this.#closing) await reconnects.pauseOrThrow(error);
+        // The next stream starts at the committed offsets.
+        if (this.#autoCommit && !this.#closing) await this.#commitOrWarn();
+      }
+    }
+  }
+
+  async #consumeIfSupported(reconnects: Reconnects): Promise<void> {
+    const { topic, consumerGroup, start } = this.#request;
+    const call = (this.#stream = await this.#connection.stream(pb.service.Consume));
+    call.send({ init: { topics: [topic], consumerGroup, start, decoded: true } });
+    if (this.#closing || !(await call.read()).ready?.decoded) return call.cancel();
+    const stream = new LogStream(call, topic);
+    try {
+      for (;;) {
+        const { message, revoked } = await stream.read();
+        if (message) {
+          reconnects.accepted = true;
+          this.#add(message, stream);
+        }
+        if (revoked) this.#revoke(stream, revoked.partition, revoked.generation.toString());
+      }
+    } finally {
+      stream.end();
+    }
+  }
+
+  /** Reads from a server before 0.6.0, which moves a partition without waiting for its commit. */
+  async #subscribe(reconnects: Reconnects): Promise<void> {
     const stream = (this.#stream = await this.#connection.stream(pb.service.Subscribe));
     stream.send(this.#request);
     stream.halfClose();
     while (!this.#closing) {
       const message = await stream.read();
       if (message.token) throw new ConflictError('WRONG_ACK_MODE', 'this is a queue group; read it with a worker');
-      if (this.#closing !== undefined) return;
       reconnects.accepted = true;
-      this.#current = new Message(message);
-      yield this.#current;
-      this.#markProcessed();
+      this.#add(message);
+      await (this.#requested = new Deferred()).promise;
+    }
+    stream.cancel(); // It may have opened during the close.
+  }
+
+  #add(received: pb.Message, stream?: LogStream): void {
+    const message = new Message<Data>(received);
+    const { partition, offset } = message;
+    this.#buffer.push({ message, position: { partition, offset: offset + 1, stream, generation: stream?.generations.get(partition) } });
+    this.#arrived.resolve();
+  }
+
+  #revoke(stream: LogStream, partition: number, generation: string): void {
+    for (const { message } of this.#buffer) {
+      if (message.partition === partition) stream.returnCredit(message.payload);
+    }
+    this.#buffer = this.#buffer.filter(({ message }) => message.partition !== partition);
+    this.#revoked.set(partition, async () => {
+      if (this.#autoCommit) await this.#commitOrWarn();
+      await stream.release(partition, generation);
+    });
+    this.#startHandovers();
+  }
+
+  #startHandovers(): void {
+    for (const [partition, handOver] of this.#revoked) {
+      if (this.#closing || this.#current?.partition === partition) continue;
+      this.#revoked.delete(partition);
+      void handOver();
     }
   }
 
   #markProcessed(): void {
-    if (this.#current) this.#uncommitted.set(this.#current.partition, this.#current.offset + 1);
+    if (this.#current) this.#uncommitted.set(this.#current.partition, this.#current);
     this.#current = undefined;
   }
 
@@ -121,17 +207,22 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
   }
 
   async #commitProcessed(): Promise<void> {
-    await Promise.all(Array.from(this.#uncommitted, ([partition, offset]) => this.#commit(partition, offset)));
+    await Promise.all(Array.from(this.#uncommitted.values(), (position) => this.#commit(position)));
   }
 
-  async #commit(partition: number, offset: number): Promise<void> {
+  async #commit(position: Position): Promise<void> {
+    const { partition, offset, stream, generation = '0' } = position;
+    const { timeout } = this.#connection;
+    const deadline = performance.now() + timeout;
     const { topic, consumerGroup } = this.#request;
     try {
-      await this.#connection.call(pb.service.CommitOffset, { topic, consumerGroup, partition, offset });
+      if (!(await stream?.tryCommit(partition, generation, offset, timeout))) {
+        await this.#connection.call(pb.service.CommitOffset, { topic, consumerGroup, partition, offset }, deadline);
+      }
     } catch (error) {
       // After a seek, the offset is obsolete, and the stream continues at the new position.
       if (!(error instanceof MqError && error.reason === 'COMMIT_FENCED')) throw error;
     }
-    if (this.#uncommitted.get(partition) === offset) this.#uncommitted.delete(partition);
+    if (this.#uncommitted.get(partition) === position) this.#uncommitted.delete(partition);
   }
 }

@@ -18,6 +18,7 @@ export type { GroupSettings } from '../target/mq/GroupSettings';
 export type { CreateTopicRequest } from '../target/mq/CreateTopicRequest';
 export type { Message__Output as Message } from '../target/mq/Message';
 export type { PreviousStream } from '../target/mq/PreviousStream';
+export type { PublishBatchResponse__Output as PublishBatchResponse } from '../target/mq/PublishBatchResponse';
 export type { PublishRequest } from '../target/mq/PublishRequest';
 export type { PublishStreamReady__Output as PublishStreamReady } from '../target/mq/PublishStreamReady';
 export type { ReceiveResponse__Output as Leased } from '../target/mq/ReceiveResponse';

@@ -52,8 +52,7 @@ export class IdempotentWriter {
     }
   }
 
-  /** Returns the offset of the first record. */
-  async writeBatch(partition: number, batch: Batch, deadline: number): Promise<number> {
+  async writeBatch(partition: number, batch: Batch, deadline: number): Promise<pb.PublishBatchResponse> {
     const write = (withId: boolean) =>
       withId ? this.#withDeduplicationId(partition, batch, deadline) : this.#withSequence(partition, batch, deadline);
     const withId = this.#safeMillis() >= this.connection.timeout && !(await this.#prefersProducerId(deadline));
@@ -88,8 +87,8 @@ export class IdempotentWriter {
       throw new ConflictError('UPGRADE_UNFINISHED', 'this server would ignore a deduplication id; upgrade it');
     }
     const response = await this.connection.call(pb.service.Publish, request, deadline, idempotentUntil);
-    const { partition, offset, duplicate, scheduleId } = response;
-    return { partition, offset: offset.toNumber(), duplicate, ...(scheduleId && { scheduleId }) };
+    const { partition, offset, duplicate, scheduleId, messageId } = response;
+    return { id: scheduleId || messageId, partition, offset: offset.toNumber(), duplicate, ...(scheduleId && { scheduleId }) };
   }
 
   /** The other half of the window is for the last retry to reach the leader. */
@@ -97,13 +96,13 @@ export class IdempotentWriter {
     return this.deduplicationWindow / 2;
   }
 
-  async #withDeduplicationId(partition: number, batch: Batch, deadline: number): Promise<number> {
+  async #withDeduplicationId(partition: number, batch: Batch, deadline: number): Promise<pb.PublishBatchResponse> {
     const request = { topic: this.topic, partition, batch, deduplicationId: retryId() };
     const safeUntil = performance.now() + this.#safeMillis();
-    return (await this.connection.call(pb.service.PublishBatch, request, deadline, safeUntil)).baseOffset.toNumber();
+    return this.connection.call(pb.service.PublishBatch, request, deadline, safeUntil);
   }
 
-  async #withSequence(partition: number, batch: Batch, deadline: number): Promise<number> {
+  async #withSequence(partition: number, batch: Batch, deadline: number): Promise<pb.PublishBatchResponse> {
     const producer = (this.#producer ??= retry(() => this.#register(deadline), deadline));
     const { sequences, ...identity } = await producer.catch((error: unknown) => {
       this.#retire(producer);
@@ -114,7 +113,7 @@ export class IdempotentWriter {
     try {
       const response = await this.connection.call(pb.service.PublishBatch, request, deadline);
       sequences.set(partition, (baseSequence + batch.count) % 2 ** 32);
-      return response.baseOffset.toNumber();
+      return response;
     } catch (error) {
       // If this batch was stored after all, the server would drop the next one with its number as a duplicate.
       if (!(error instanceof MqError) || error.outcomeUnknown || PRODUCER_UNUSABLE.includes(error.reason)) {

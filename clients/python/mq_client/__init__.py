@@ -13,6 +13,7 @@ from ._errors import (
     PermissionDeniedError,
     UnavailableError,
 )
+from ._ids import JobStatus
 from ._messages import Job, Message, Published, Reject, Retry
 from ._options import ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, Tls, TopicSettings, WorkerOptions
 from ._version import VERSION as __version__
@@ -20,7 +21,7 @@ from ._worker import AsyncWorker
 
 __all__ = [
     "AsyncClient", "AsyncConsumer", "AsyncWorker", "Client", "Consumer", "Worker",
-    "Job", "Message", "Published", "Reject", "Retry",
+    "Job", "JobStatus", "Message", "Published", "Reject", "Retry",
     "ClientOptions", "ConsumerOptions", "GroupSettings", "PublishOptions", "Tls", "TopicSettings", "WorkerOptions",
     "AuthenticationError", "ConflictError", "InvalidArgumentError", "LimitError", "MqError", "NotFoundError",
     "PermissionDeniedError", "UnavailableError",

@@ -7,12 +7,13 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any, Literal
 
-from . import _proto as pb
+from . import _ids, _proto as pb
 from ._checks import check_name, check_options
 from ._connection import Connection
 from ._consumer import AsyncConsumer
 from ._handler import Handler
 from ._home_loop import HomeLoop, run_on
+from ._ids import JobStatus
 from ._messages import Published
 from ._options import ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions
 from ._outgoing import Outgoing, Payload
@@ -72,8 +73,19 @@ class AsyncClient:
         consumer._task.add_done_callback(lambda _: self._consumers.discard(consumer))
         return consumer
 
-    async def create_topic(self, name: str, *, partitions: int = 1, **settings: Unpack[TopicSettings]) -> None:
-        """Creates a topic. Also succeeds if it exists with the same settings."""
+    async def status(self, topic: str, group: str, id: str) -> JobStatus:
+        """Returns a job's state in a group. `id` is the `id` of the result of its publish."""
+        return await _ids.status(self._connection, topic, group, id)
+
+    async def cancel(self, topic: str, group: str, id: str) -> bool:
+        """Returns whether the job is cancelled, now or earlier. That is too late once it is leased or has ended.
+
+        A job that is still scheduled is cancelled for all groups.
+        """
+        return await _ids.cancel(self._connection, topic, group, id)
+
+    async def create_topic(self, name: str, *, partitions: int = 0, **settings: Unpack[TopicSettings]) -> None:
+        """Creates a topic, by default with one partition. Also succeeds if it exists with the stated settings."""
         check_name("name", name)
         request = pb.CreateTopicRequest(name=name, partitions=partitions, config=_fields(settings, TopicSettings))
         await self._connection.call("CreateTopic", request, pb.CreateTopicResponse)
@@ -90,7 +102,7 @@ class AsyncClient:
         await self._connection.call("AlterConsumerGroup", request, pb.GroupSettings)
 
     async def alter_group(self, group: str, **settings: Unpack[GroupSettings]) -> None:
-        """Changes the given settings, and keeps the others."""
+        """Changes the given settings, and keeps the others. Creates a missing group, and logs a warning."""
         check_name("group", group)
         request = pb.AlterConsumerGroupRequest(consumer_group=group, settings=_fields(settings, GroupSettings))
         await self._connection.call("AlterConsumerGroup", request, pb.GroupSettings)

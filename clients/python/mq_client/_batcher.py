@@ -141,7 +141,7 @@ class TopicBatcher:
 
     async def _send_batch(self, partition: int, messages: list[Outgoing]) -> None:
         try:
-            first = await self._writer.write_batch(partition, encode_batch(messages), messages[0].deadline)
+            stored = await self._writer.write_batch(partition, encode_batch(messages), messages[0].deadline)
         except Exception as error:
             if isinstance(error, InvalidArgumentError) and not error.outcome_unknown and len(messages) > 1:
                 # One invalid message must not fail the others.
@@ -150,8 +150,9 @@ class TopicBatcher:
             else:
                 self._fail(messages, error)
             return
-        for offset, message in enumerate(messages, first):
-            self._finish(message, Published(partition, offset))
+        for offset, message in enumerate(messages, stored.base_offset):
+            id = f"{stored.topic_id}-{partition}-{offset}" if stored.topic_id else ""
+            self._finish(message, Published(partition, offset)._with_id(id))
 
     async def _send_single(self, partition: int, message: Outgoing) -> None:
         assert message.request is not None

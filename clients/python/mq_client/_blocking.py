@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Literal
 from ._async_client import AsyncClient
 from ._consumer import AsyncConsumer
 from ._handler import Handler
+from ._ids import JobStatus
 from ._loop_thread import LoopThread, shared_loop_thread
 from ._messages import Message, Published
 from ._options import ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions
@@ -60,8 +61,19 @@ class Client:
         """Joins a log group, whose members share the topic's partitions and read each in order."""
         return Consumer(self._thread, self._thread.call(lambda: self._client.consumer(topic, group, **options)))
 
-    def create_topic(self, name: str, *, partitions: int = 1, **settings: Unpack[TopicSettings]) -> None:
-        """Creates a topic. Also succeeds if it exists with the same settings."""
+    def status(self, topic: str, group: str, id: str) -> JobStatus:
+        """Returns a job's state in a group. `id` is the `id` of the result of its publish."""
+        return self._thread.wait(lambda: self._client.status(topic, group, id))
+
+    def cancel(self, topic: str, group: str, id: str) -> bool:
+        """Returns whether the job is cancelled, now or earlier. That is too late once it is leased or has ended.
+
+        A job that is still scheduled is cancelled for all groups.
+        """
+        return self._thread.wait(lambda: self._client.cancel(topic, group, id))
+
+    def create_topic(self, name: str, *, partitions: int = 0, **settings: Unpack[TopicSettings]) -> None:
+        """Creates a topic, by default with one partition. Also succeeds if it exists with the stated settings."""
         self._thread.wait(lambda: self._client.create_topic(name, partitions=partitions, **settings))
 
     def create_group(
@@ -71,7 +83,7 @@ class Client:
         self._thread.wait(lambda: self._client.create_group(topic, group, mode=mode, **settings))
 
     def alter_group(self, group: str, **settings: Unpack[GroupSettings]) -> None:
-        """Changes the given settings, and keeps the others."""
+        """Changes the given settings, and keeps the others. Creates a missing group, and logs a warning."""
         self._thread.wait(lambda: self._client.alter_group(group, **settings))
 
     def pause_group(self, group: str, period: Seconds | None = None) -> None:

@@ -15,7 +15,7 @@ from ._errors import MqError, UnavailableError, closed, from_status, unavailable
 from ._home_loop import HomeLoop, run_on
 from ._nodes import Nodes, parse_addresses
 from ._options import ClientOptions
-from ._retry import retry, time_left
+from ._retry import log, retry, time_left
 from ._times import seconds
 
 R = TypeVar("R", bound=Message)
@@ -97,8 +97,12 @@ class Connection:
         async def attempt(until: float) -> R:
             metadata = await self._credentials.metadata(until - monotonic())
             async with self._channel() as channel:
-                call = channel.unary_unary(_SERVICE + method)
-                return _decode(response, await call(encoded, metadata=metadata, timeout=time_left(until)))
+                call = channel.unary_unary(_SERVICE + method)(encoded, metadata=metadata, timeout=time_left(until))
+                result = _decode(response, await call)
+                for name, value in await call.initial_metadata() or ():
+                    if name == "mq-warning":
+                        log.warning("The server warns: %s", value)
+                return result
 
         end = monotonic() + self.timeout if deadline is None else deadline
         return await self._home.run(lambda: retry(attempt, end, idempotent_until))

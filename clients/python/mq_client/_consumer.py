@@ -1,22 +1,34 @@
-"""A member of a log group. It uses Subscribe, for which the server decompresses batches."""
+"""A member of a log group. The server decompresses its batches."""
 
 from __future__ import annotations
 
 import asyncio
 from collections import deque
 from datetime import datetime
+from time import monotonic
+from typing import NamedTuple
 
 from . import _proto as pb
 from ._connection import Connection
 from ._errors import ConflictError, MqError
+from ._log_stream import LogStream
 from ._messages import Message
 from ._retry import Reconnects, log
 from ._times import timestamp
 
 # Bounds the work that is repeated after a crash.
 _COMMIT_INTERVAL_SECONDS = 1.0
-# Few, because each may have megabytes. gRPC's flow control holds back the rest.
+# For Subscribe. Few, because each may have megabytes. gRPC's flow control holds back the rest.
 _BUFFERED_MAX = 8
+
+
+class _Position(NamedTuple):
+    """What to commit once a message is processed. Subscribe has neither a stream for commits nor generations."""
+
+    partition: int
+    offset: int
+    stream: LogStream | None = None
+    generation: int = 0
 
 
 class AsyncConsumer:
@@ -31,10 +43,12 @@ class AsyncConsumer:
         self._connection = connection
         self._name = f"The consumer of group '{group}'"
         self._request = pb.SubscribeRequest(topic=topic, consumer_group=group, start=_position(start))
-        self._buffer: deque[Message] = deque()
+        self._buffer: deque[tuple[Message, _Position]] = deque()
         self._arrived, self._taken = asyncio.Event(), asyncio.Event()
-        self._current: Message | None = None
-        self._uncommitted: dict[int, int] = {}  # The offset after the last processed message, by partition.
+        self._current: _Position | None = None
+        self._uncommitted: dict[int, _Position] = {}
+        self._revoked: dict[int, tuple[LogStream, pb.Revoked]] = {}  # Partitions that wait for the current message.
+        self._handovers: set[asyncio.Task[None]] = set()
         self._failure: Exception | None = None
         self._closing: asyncio.Task[None] | None = None
         self._task = asyncio.create_task(self._read_until_failure())
@@ -45,11 +59,15 @@ class AsyncConsumer:
 
     async def __anext__(self) -> Message:
         self._mark_processed()
+        self._start_handovers()
+        await asyncio.sleep(0)  # Commits and revocations must also proceed if the caller never waits.
         while not self._closing:
             if self._buffer:
-                self._current = self._buffer.popleft()
+                message, self._current = self._buffer.popleft()
+                if self._current.stream:
+                    self._current.stream.return_credit(message.payload)
                 self._taken.set()
-                return self._current
+                return message
             if self._failure:
                 raise self._failure
             self._arrived.clear()
@@ -60,6 +78,7 @@ class AsyncConsumer:
         """Commits all messages that the iterator has returned, including the current one."""
         self._mark_processed()
         await self._commit_processed()
+        self._start_handovers()
 
     async def close(self) -> None:
         """Ends the iteration and leaves the group. With `auto_commit`, commits all but the current message."""
@@ -77,12 +96,14 @@ class AsyncConsumer:
         if self._committer:
             self._committer.cancel()
             await self._commit_or_warn()
-        self._task.cancel()
-        await asyncio.wait([self._task])
+        tasks = [self._task, *self._handovers]
+        for task in tasks:
+            task.cancel()
+        await asyncio.wait(tasks)
 
     def _mark_processed(self) -> None:
         if self._current:
-            self._uncommitted[self._current.partition] = self._current.offset + 1
+            self._uncommitted[self._current.partition] = self._current
             self._current = None
 
     async def _commit_periodically(self) -> None:
@@ -97,27 +118,54 @@ class AsyncConsumer:
             log.warning("%s could not commit: %s", self._name, error)
 
     async def _commit_processed(self) -> None:
-        await asyncio.gather(*(self._commit(partition, offset) for partition, offset in self._uncommitted.items()))
+        await asyncio.gather(*map(self._commit, self._uncommitted.values()))
 
-    async def _commit(self, partition: int, offset: int) -> None:
+    async def _commit(self, position: _Position) -> None:
+        partition, offset, stream, generation = position
+        deadline = monotonic() + self._connection.timeout
+        if not (stream and await stream.try_commit(partition, generation, offset, self._connection.timeout)):
+            await self._commit_without_stream(partition, offset, deadline)
+        if self._uncommitted.get(partition) is position:
+            del self._uncommitted[partition]
+
+    async def _commit_without_stream(self, partition: int, offset: int, deadline: float) -> None:
         request = pb.CommitOffsetRequest(
             topic=self._request.topic, consumer_group=self._request.consumer_group, partition=partition, offset=offset
         )
         try:
-            await self._connection.call("CommitOffset", request, pb.CommitOffsetResponse)
+            await self._connection.call("CommitOffset", request, pb.CommitOffsetResponse, deadline)
         except MqError as error:
             # After a seek, the offset is obsolete, and the stream continues at the new position.
             if error.reason != "COMMIT_FENCED":
                 raise
-        if self._uncommitted.get(partition) == offset:
-            del self._uncommitted[partition]
+
+    def _revoke(self, stream: LogStream, revoked: pb.Revoked) -> None:
+        for message, _ in self._buffer:
+            if message.partition == revoked.partition:
+                stream.return_credit(message.payload)
+        self._buffer = deque(each for each in self._buffer if each[0].partition != revoked.partition)
+        self._revoked[revoked.partition] = (stream, revoked)
+        self._start_handovers()
+
+    def _start_handovers(self) -> None:
+        for partition in list(self._revoked):
+            if not self._closing and not (self._current and self._current.partition == partition):
+                task = asyncio.create_task(self._hand_over(*self._revoked.pop(partition)))
+                self._handovers.add(task)
+                task.add_done_callback(self._handovers.discard)
+
+    async def _hand_over(self, stream: LogStream, revoked: pb.Revoked) -> None:
+        if self._committer:
+            await self._commit_or_warn()
+        await stream.release(revoked)
 
     async def _read_until_failure(self) -> None:
         reconnects = Reconnects(self._name)
         try:
             while not self._closing:
                 try:
-                    await self._read(reconnects)
+                    await self._consume_if_supported(reconnects)
+                    await self._subscribe(reconnects)
                 except MqError as error:
                     self._buffer.clear()
                     await reconnects.pause_or_raise(error)
@@ -127,7 +175,31 @@ class AsyncConsumer:
             self._failure = error
             self._arrived.set()
 
-    async def _read(self, reconnects: Reconnects) -> None:
+    async def _consume_if_supported(self, reconnects: Reconnects) -> None:
+        topic, group = self._request.topic, self._request.consumer_group
+        init = pb.ConsumeInit(topics=[topic], consumer_group=group, start=self._request.start, decoded=True)
+        async with self._connection.stream("Consume", pb.ConsumeResponse) as call:
+            call.send(pb.ConsumeRequest(init=init))
+            if not (await call.read()).ready.decoded:
+                return
+            stream = LogStream(call, topic)
+            try:
+                while True:
+                    event = await stream.read()
+                    reconnects.accepted = True
+                    if isinstance(event, pb.Revoked):
+                        self._revoke(stream, event)
+                    else:
+                        self._add(event, stream, stream.generations[event.partition])
+            finally:
+                stream.end()
+
+    def _add(self, message: pb.Message, stream: LogStream | None = None, generation: int = 0) -> None:
+        self._buffer.append((Message(message), _Position(message.partition, message.offset + 1, stream, generation)))
+        self._arrived.set()
+
+    async def _subscribe(self, reconnects: Reconnects) -> None:
+        """Reads from a server before 0.6.0, which moves a partition without waiting for its commit."""
         async with self._connection.stream("Subscribe", pb.Message) as stream:
             stream.send(self._request)
             stream.half_close()
@@ -136,8 +208,7 @@ class AsyncConsumer:
                 if message.token:
                     raise ConflictError("WRONG_ACK_MODE", "this is a queue group; read it with a worker")
                 reconnects.accepted = True
-                self._buffer.append(Message(message))
-                self._arrived.set()
+                self._add(message)
                 if len(self._buffer) >= _BUFFERED_MAX:
                     self._taken.clear()
                     await self._taken.wait()

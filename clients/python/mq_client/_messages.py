@@ -11,13 +11,23 @@ from . import _proto as pb
 from ._times import Seconds, seconds, to_seconds
 
 
-class Published(NamedTuple):
-    """Where a message is stored. One that is not due yet has a `schedule_id`, and the offset -1."""
-
+class _Stored(NamedTuple):
     partition: int
     offset: int
     duplicate: bool = False
     schedule_id: str | None = None
+
+
+class Published(_Stored):
+    """Where a message is stored. One that is not due yet has a `schedule_id`, and the offset -1."""
+
+    # Not a field of the tuple, which programs may unpack.
+    id: str = ""
+    """Names the message in `status` and `cancel`. A server before 0.6.0 may leave it empty."""
+
+    def _with_id(self, id: str) -> "Published":
+        self.id = id
+        return self
 
 
 class Message:

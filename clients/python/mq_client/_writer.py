@@ -51,15 +51,15 @@ class IdempotentWriter:
             return await self._publish(request, deadline, safe_until)
         try:
             request.deduplication_id = _retry_id()
-            return (await self._publish(request, deadline, safe_until))._replace(duplicate=False)
+            published = await self._publish(request, deadline, safe_until)
+            return published._replace(duplicate=False)._with_id(published.id)
         except MqError as error:
             if error.outcome_unknown or error.reason not in _NO_DEDUPLICATION:
                 raise
         request.deduplication_id = ""
         return await self._publish(request, deadline, idempotent_until=0)
 
-    async def write_batch(self, partition: int, batch: pb.RecordBatch, deadline: float) -> int:
-        """Returns the offset of the first record."""
+    async def write_batch(self, partition: int, batch: pb.RecordBatch, deadline: float) -> pb.PublishBatchResponse:
         self._batches += 1
         first, second = self._with_sequence, self._with_deduplication_id
         if self._safe_seconds() >= self._connection.timeout and not await self._prefers_producer_id(deadline):
@@ -91,22 +91,24 @@ class IdempotentWriter:
         if request.deduplication_id and not self.deduplication_window:
             raise ConflictError("UPGRADE_UNFINISHED", "this server would ignore a deduplication id; upgrade it")
         response = await self._connection.call("Publish", request, pb.PublishResponse, deadline, idempotent_until)
-        return Published(response.partition, response.offset, response.duplicate, response.schedule_id or None)
+        published = Published(response.partition, response.offset, response.duplicate, response.schedule_id or None)
+        return published._with_id(response.schedule_id or response.message_id)
 
     def _safe_seconds(self) -> float:
         # The other half of the window is for the last retry to reach the leader.
         return self.deduplication_window / 2
 
-    async def _with_deduplication_id(self, partition: int, batch: pb.RecordBatch, deadline: float) -> int:
+    async def _with_deduplication_id(
+        self, partition: int, batch: pb.RecordBatch, deadline: float
+    ) -> pb.PublishBatchResponse:
         request = pb.PublishBatchRequest(
             topic=self._topic, partition=partition, batch=batch, deduplication_id=_retry_id()
         )
-        response = await self._connection.call(
+        return await self._connection.call(
             "PublishBatch", request, pb.PublishBatchResponse, deadline, monotonic() + self._safe_seconds()
         )
-        return response.base_offset
 
-    async def _with_sequence(self, partition: int, batch: pb.RecordBatch, deadline: float) -> int:
+    async def _with_sequence(self, partition: int, batch: pb.RecordBatch, deadline: float) -> pb.PublishBatchResponse:
         async with self._registration:
             if self._producer is None:
                 self._producer = await retry(self._register, deadline)
@@ -122,7 +124,7 @@ class IdempotentWriter:
                 self._producer, self._batches = None, 0
             raise
         producer.sequences[partition] = (request.batch.base_sequence + batch.count) % 2**32
-        return response.base_offset
+        return response
 
     async def _register(self, deadline: float) -> _Producer:
         # Each attempt has its own id, so one that arrives late cannot fence its successor.

@@ -1,12 +1,18 @@
 import asyncio
 import unittest
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, nullcontext
 from typing import Any
 from unittest.mock import AsyncMock, Mock
 
 from mq_client import AsyncConsumer, _proto as pb
 from mq_client._errors import unavailable
+
+
+def old_server(subscribe: Any, call: Any) -> Mock:
+    """A connection to a server that ignores `decoded`."""
+    consume = nullcontext(Mock(read=AsyncMock(return_value=pb.ConsumeResponse())))
+    return Mock(stream=lambda method, _: consume if method == "Consume" else subscribe(), call=call, timeout=60)
 
 
 class ConsumerTest(unittest.IsolatedAsyncioTestCase):
@@ -19,12 +25,12 @@ class ConsumerTest(unittest.IsolatedAsyncioTestCase):
         async def stream(*_: object) -> AsyncIterator[Mock]:
             yield Mock(read=messages.get)
 
-        async def call(_: str, request: Any, __: object) -> None:
+        async def call(_: str, request: Any, *__: object) -> None:
             committing.set()
             await asyncio.sleep(0)
             committed.append(request.offset)
 
-        consumer = AsyncConsumer(Mock(stream=stream, call=call), "t", "g")
+        consumer = AsyncConsumer(old_server(stream, call), "t", "g")
         for offset in range(2):
             messages.put_nowait(pb.Message(offset=offset))
             await anext(consumer)
@@ -42,13 +48,14 @@ class ConsumerTest(unittest.IsolatedAsyncioTestCase):
             messages = [pb.Message(offset=call.await_count)]
 
             async def read() -> pb.Message:
-                await asyncio.sleep(0)
                 if not messages:
+                    while consumer._buffer:
+                        await asyncio.sleep(0)
                     raise unavailable("the stream has ended")
                 return messages.pop()
 
             yield Mock(read=read)
 
         with self.assertLogs("mq_client"):
-            async with AsyncConsumer(Mock(stream=stream, call=call), "t", "g") as consumer:
+            async with AsyncConsumer(old_server(stream, call), "t", "g") as consumer:
                 self.assertEqual([(await anext(consumer)).offset, (await anext(consumer)).offset], [0, 1])

@@ -381,6 +381,83 @@ class ClientLibrariesIT {
     }
 
     @Test
+    void logConsumersThatJoinAndLeaveRepeatNothing() throws IOException {
+        eachLibrary(ClientLibrariesIT::handOverPartitions);
+        stopDrivers();
+        try (StallableNode sharded = new StallableNode(directory.resolve("handover"));
+                Deployment deployment = Deployment.of(List.of(sharded.grpcAddress()), Login.NONE)) {
+            use(deployment, "handover");
+            eachLibrary(ClientLibrariesIT::handOverPartitions);
+        }
+    }
+
+    private static void handOverPartitions(Trial trial) throws IOException {
+        Driver first = trial.client(Map.of());
+        Driver second = trial.client(Map.of());
+        second.run("createTopic", trial.name, Map.of("partitions", 6));
+        second.run("fill", trial.name, 2000);
+        first.begin("consumeSlowly", trial.name, trial.name, 1900).awaitEvents("consumed", 3);
+
+        second.proceed();
+        second.run("consumeSlowly", trial.name, trial.name, 100);
+        first.proceed();
+
+        first.assertExitsCleanly();
+        List<String> consumed = new ArrayList<>(first.events("consumed"));
+        consumed.addAll(second.events("consumed"));
+        assertThat(consumed).hasSize(2000).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void jobIsFoundAndCancelledByItsId() {
+        eachLibrary(trial -> {
+            String name = trial.name;
+            Driver client = trial.queue(Map.of());
+            String waiting = client.call("publishForId", name, "waiting");
+            String due = client.call("publishForId", name, "due", Map.of("delay", 200));
+            String later = client.call("publishForId", name, "later", Map.of("delay", 600_000));
+            assertThat(client.call("status", name, name, later)).isEqualTo("delayed");
+            eventually().until(() -> client.call("status", name, name, due).equals("ready"));
+
+            Driver limited = trial.client(
+                    Map.of("token", createToken("publish topic:" + name).getSecret()));
+            assertThat(limited.call("status", name, name, waiting)).endsWith("PERMISSION_DENIED");
+            assertThat(limited.call("cancel", name, name, waiting)).endsWith("PERMISSION_DENIED");
+            assertThat(limited.call("cancel", name, name, due)).endsWith("PERMISSION_DENIED");
+            assertThat(limited.call("cancel", name, name, later)).isEqualTo("true");
+            for (String id : List.of(waiting, waiting, due, later)) {
+                assertThat(client.call("cancel", name, name, id)).isEqualTo("true");
+                assertThat(client.call("status", name, name, id)).isEqualTo("skipped");
+            }
+
+            String running = client.call("publishForId", name, "hold");
+            Driver worker = trial.worker(Map.of());
+            assertThat(worker.awaitEvents("started", 1)).containsExactly("hold 1");
+            assertThat(client.call("cancel", name, name, running)).isEqualTo("false");
+            worker.proceed();
+            eventually().until(() -> client.call("status", name, name, running).equals("done"));
+            assertThat(client.call("cancel", name, name, "99999-0-0")).isEqualTo("NotFoundError MESSAGE_NOT_FOUND");
+            assertThat(client.call("status", name, name, "")).isEqualTo("InvalidArgumentError INVALID_FIELD");
+        });
+    }
+
+    @Test
+    void declarationComparesOnlyWhatItStatesAndAMisspeltGroupIsReported() {
+        eachLibrary(trial -> {
+            Driver client = trial.client(Map.of());
+            client.run("createTopic", trial.name, Map.of("partitions", 2, "ttl", 600_000));
+            client.run("createTopic", trial.name);
+            assertThat(client.call("createTopic", trial.name, Map.of("partitions", 1)))
+                    .isEqualTo("ConflictError TOPIC_EXISTS");
+
+            client.run("createGroup", trial.name, trial.name);
+            client.run("alterGroup", trial.name, Map.of("rateLimit", 1));
+            client.run("alterGroup", trial.name + "x", Map.of("rateLimit", 1));
+            assertThat(client.describe()).containsOnlyOnce("did not exist").contains(trial.name + "x");
+        });
+    }
+
+    @Test
     void publishOptionsReachTheServer() {
         eachLibrary(trial -> {
             Driver client = trial.queue(Map.of());

@@ -1,0 +1,51 @@
+// The status and the cancellation of a job, by the id that its publish returned.
+import { checkName } from './checks';
+import type { Connection } from './connection';
+import { ConflictError, MqError } from './errors';
+import * as pb from './proto';
+
+export interface JobStatus {
+  /** A scheduled job is `delayed`, and a cancelled one `skipped`. `unknown` is a state of a newer server. */
+  state:
+    | 'ready' | 'leased' | 'delayed' | 'blocked' | 'parked' | 'prepared'
+    | 'done' | 'dead' | 'skipped' | 'filtered' | 'expired' | 'removed' | 'unknown';
+  /** An explanation for people. */
+  text: string;
+  /** The failed attempts of a job that is unsettled or dead. */
+  attempts: number;
+  /** The end of the lease or delay. */
+  until?: Date;
+  /** What the last failed handler reported. */
+  reason?: string;
+}
+
+/** @internal */
+export async function status(connection: Connection, topic: string, group: string, id: string): Promise<JobStatus> {
+  const call = connection.call(pb.service.ExplainDelivery, { ...request(topic, group, id), offset: -1 });
+  const { state, text, attempts, until, reason } = await call.catch(explainOldServer);
+  return {
+    state: typeof state === 'string' ? (state.toLowerCase() as JobStatus['state']) : 'unknown',
+    text,
+    attempts,
+    ...(until && { until: new Date(pb.toMillis(until)) }),
+    ...(reason && { reason }),
+  };
+}
+
+/** @internal */
+export async function cancel(connection: Connection, topic: string, group: string, id: string): Promise<boolean> {
+  return (await connection.call(pb.service.SkipMessages, request(topic, group, id)).catch(explainOldServer)).cancelled;
+}
+
+function request(topic: string, group: string, id: unknown) {
+  if (typeof id !== 'string') throw new TypeError(`id must be the id of a publish's result, but has the type ${typeof id}`);
+  return { topic: checkName('topic', topic), consumerGroup: checkName('group', group), id };
+}
+
+/** A server that does not know the field `id` refuses the offset -1, or the empty list of messages. */
+function explainOldServer(error: unknown): never {
+  if (error instanceof MqError && (error.reason === 'OFFSET_OUT_OF_RANGE' || error.metadata.field === 'messages')) {
+    throw new ConflictError('UPGRADE_UNFINISHED', 'this server cannot find a message by its id; upgrade it to 0.6.0');
+  }
+  throw error;
+}

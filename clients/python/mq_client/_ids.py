@@ -1,0 +1,63 @@
+"""The status and the cancellation of a job, by the id that its publish returned."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import datetime, timezone
+from typing import Literal, cast
+
+from . import _proto as pb
+from ._checks import check_name
+from ._connection import Connection
+from ._errors import ConflictError, MqError
+from ._times import to_seconds
+
+State = Literal[
+    "ready", "leased", "delayed", "blocked", "parked", "prepared",
+    "done", "dead", "skipped", "filtered", "expired", "removed", "unknown",
+]
+
+
+@dataclass(frozen=True)
+class JobStatus:
+    state: State
+    """A scheduled job is "delayed", and a cancelled one "skipped". "unknown" is a state of a newer server."""
+    text: str
+    """An explanation for people."""
+    attempts: int
+    """The failed attempts of a job that is unsettled or dead."""
+    until: datetime | None
+    """The end of the lease or delay."""
+    reason: str | None
+    """What the last failed handler reported."""
+
+
+async def status(connection: Connection, topic: str, group: str, id: str) -> JobStatus:
+    with _lookup(topic, group, id):
+        request = pb.ExplainDeliveryRequest(topic=topic, consumer_group=group, id=id, offset=-1)
+        found = await connection.call("ExplainDelivery", request, pb.Explanation)
+    constant = found.DESCRIPTOR.fields_by_name["state"].enum_type.values_by_number.get(found.state)
+    state = cast(State, constant.name.lower() if constant else "unknown")
+    until = datetime.fromtimestamp(to_seconds(found.until), timezone.utc) if found.HasField("until") else None
+    return JobStatus(state, found.text, found.attempts, until, found.reason or None)
+
+
+async def cancel(connection: Connection, topic: str, group: str, id: str) -> bool:
+    with _lookup(topic, group, id):
+        request = pb.QueuedMessages(topic=topic, consumer_group=group, id=id)
+        return (await connection.call("SkipMessages", request, pb.ChangedMessages)).cancelled
+
+
+@contextmanager
+def _lookup(topic: str, group: str, id: str) -> Iterator[None]:
+    check_name("topic", topic)
+    check_name("group", group)
+    check_name("id", id)
+    try:
+        yield
+    except MqError as error:
+        # A server that does not know the field `id` refuses the offset -1, or the empty list of messages.
+        if error.reason == "OFFSET_OUT_OF_RANGE" or error.metadata.get("field") == "messages":
+            text = "this server cannot find a message by its id; upgrade it to 0.6.0"
+            raise ConflictError("UPGRADE_UNFINISHED", text) from None
+        raise
