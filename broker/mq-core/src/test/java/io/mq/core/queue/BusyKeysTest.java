@@ -246,7 +246,7 @@ class BusyKeysTest extends QueueFixture {
 
     @Test
     void damagedJobIsPassedAndFollowsOnceItIsRestored() throws IOException {
-        publishInBatches(BUSY, i -> job("hot", i));
+        publishInBatches(BUSY, i -> record("hot", ""));
         publish(record("a", "<damaged>"));
         publish(record("b", "intact"));
         fixture.close();
