@@ -48,7 +48,10 @@ export interface PublishOptions {
 export interface WorkerOptions {
   /** The most handlers that run at once. Default: 1. */
   concurrency?: number;
-  /** The most jobs that wait for a handler. Within this limit, the worker leases 100 ms of work. Default: 1,000. */
+  /**
+   * The most jobs that wait for a handler. Within this limit, the worker leases 100 ms of work. Default: 1,000, or 0 if
+   * the group allows one attempt.
+   */
   prefetchMax?: number;
   /** In milliseconds. Default: the group's setting. */
   lease?: number;

@@ -51,7 +51,8 @@ class WorkerOptions(TypedDict, total=False):
     concurrency: int
     """The most handlers that run at once. Default: 1."""
     prefetch_max: int
-    """The most jobs that wait for a handler. Within this limit, the worker leases 0.1 s of work. Default: 1000."""
+    """The most jobs that wait for a handler. Within this limit, the worker leases 0.1 s of work.
+    Default: 1000, or 0 if the group allows one attempt."""
     lease: Seconds
     """Default: the group's setting."""
     priority_order: bool
