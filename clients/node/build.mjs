@@ -1,4 +1,4 @@
-// Builds the package. npm runs this for `npm pack`, and when it installs from this folder or from a git URL.
+// Builds the package. npm runs this for `npm pack`, and when it installs from this folder.
 import { execFileSync, execSync } from 'node:child_process';
 import { copyFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
