@@ -96,8 +96,17 @@ class BusyKeysTest extends QueueFixture {
 
     private static void printTime(String what, Runnable work) {
         long start = System.nanoTime();
+        Duration cpuBefore = cpuTime();
         work.run();
-        System.out.printf("%s: %d ms%n", what, (System.nanoTime() - start) / 1_000_000);
+        System.out.printf(
+                "%s: %d ms, %d ms of CPU time%n",
+                what,
+                (System.nanoTime() - start) / 1_000_000,
+                cpuTime().minus(cpuBefore).toMillis());
+    }
+
+    private static Duration cpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
     /** With {@code -Dmq.test.scale=50}, this measures a million jobs. */
@@ -110,7 +119,7 @@ class BusyKeysTest extends QueueFixture {
         publish(record("other", "other"));
 
         printTime("passing %d jobs in a new group".formatted(count), () -> {
-            assertThat(receive(1)).hasSize(1);
+            settle(receive(1), Action.PARK);
             assertThat(texts(receive(1))).containsExactly("other");
         });
         publish(record("keyless"));
@@ -127,6 +136,15 @@ class BusyKeysTest extends QueueFixture {
         assertThat(statistics().count(DeliveryState.READY)).isZero();
         assertThat(statistics().pauses()).isEmpty();
         assertThat(explain(count - 1).behindOffset()).hasValue(0);
+
+        publishInBatches(count / 5, i -> job("k" + i % 1000, i));
+        printTime(
+                "processing %d jobs of 1000 other keys".formatted(count / 5),
+                () -> assertThat(processAll().size()).isEqualTo(count / 5));
+        freeBusyKey();
+        printTime(
+                "draining the busy key in runs",
+                () -> assertThat(processAll().size()).isEqualTo(count));
     }
 
     @Test

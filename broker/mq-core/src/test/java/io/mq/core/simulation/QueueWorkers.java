@@ -224,6 +224,8 @@ final class QueueWorkers {
     }
 
     void redrive(ModelGroup group) {
+        // Two dead letters of one message differ only in their time.
+        world.sleep(1);
         group.redriven();
         world.call(
                 "redrive " + group,
