@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -145,6 +146,17 @@ class QueueStreamTest {
 
         assertThat(work.pull(0)).isEmpty();
         assertThat(work.pull(1)).hasSize(1);
+    }
+
+    @Test
+    void heartbeatReportsAPause() throws Exception {
+        Work work = ready(init(1));
+
+        server.broker().groups().configurer().pause("g", Optional.empty()).join();
+
+        await().until(
+                        work::next,
+                        response -> response.getHeartbeat().getHoldReason().contains("mq group resume g"));
     }
 
     @Test

@@ -26,6 +26,9 @@ final class QueueMetricSnapshots {
     private final CounterSnapshot.Builder ended = CounterSnapshot.builder()
             .name("mq_queue_ended_messages")
             .help("Messages that have left a queue group since it was created, by final state.");
+    private final CounterSnapshot.Builder timedOut = CounterSnapshot.builder()
+            .name("mq_queue_timed_out_attempts")
+            .help("Attempts that the group's time limit has ended.");
 
     private static GaugeSnapshot.Builder gauge(String name, String help) {
         return GaugeSnapshot.builder().name(name).help(help);
@@ -44,6 +47,10 @@ final class QueueMetricSnapshots {
                 messages.dataPoint(StatusCollector.point(ofState, (double) count));
             }
         });
+        timedOut.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                .labels(labels)
+                .value((double) queue.attemptsEndedByTimeLimit())
+                .build());
         oldest.dataPoint(StatusCollector.point(labels, queue.oldestAge().toMillis() / 1000.0));
         bytes.dataPoint(StatusCollector.point(labels, (double) queue.stateBytes()));
         paused.dataPoint(StatusCollector.point(labels, queue.pausedPartitions()));
@@ -63,6 +70,7 @@ final class QueueMetricSnapshots {
                 bytes.build(),
                 paused.build(),
                 ended.build(),
+                timedOut.build(),
                 rateLimit.build(),
                 concurrencyLimit.build(),
                 throttled.build());

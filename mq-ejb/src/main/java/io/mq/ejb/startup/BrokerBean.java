@@ -105,7 +105,11 @@ public class BrokerBean {
                     configuration,
                     tls,
                     singleSignOn.<ExternalUsers>map(users -> users).orElseGet(this::containerUsers),
-                    metrics -> open(config, cluster, metrics));
+                    metrics -> {
+                        Broker opened = open(config, cluster, metrics);
+                        opened.queues().awaitListeners(() -> StartupReport.isComplete(false));
+                        return opened;
+                    });
             if (!StartupReport.hasLauncher()) {
                 StockServer.warning(configuration).ifPresent(services::warn);
             }

@@ -19,10 +19,10 @@ import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
 import io.mq.proto.Drained;
+import io.mq.proto.Heartbeat;
 import io.mq.proto.PreviousStream;
 import io.mq.proto.Settlement;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -71,6 +71,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     /** Requests after the first are read only once this is true, because joining may have to create the group. */
     private boolean isMember;
 
+    private String holdReason = "";
     private boolean isDrainPending;
     private boolean isReading;
     private boolean isHalfClosed;
@@ -196,19 +197,33 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
                 .setAcceptsAckRanges(true)
                 .setAcceptsRevoke(true);
         sendResponse(ready);
-        heartbeats = config.everyHeartbeat(() -> loop.execute(() -> {
-            if (!hasEnded() && call.isReady()) {
-                call.onNext(ConsumeMessages.heartbeat(Map.of()));
-            }
-        }));
+        heartbeats = config.everyHeartbeat(() -> loop.execute(this::sendHeartbeat));
         if (init.hasPreviousStream()) {
             replace(init.getPreviousStream(), member);
         } else {
             mayDeliver.complete(null);
         }
         isMember = true;
+        if (!holdReason.isEmpty()) {
+            sendHeartbeat();
+        }
         // This must come last, because gRPC passes buffered requests to onNext before it returns.
         requestNext();
+    }
+
+    @Override
+    public void held(String reason) {
+        loop.execute(() -> {
+            holdReason = reason;
+            sendHeartbeat();
+        });
+    }
+
+    private void sendHeartbeat() {
+        if (isMember && !hasEnded() && call.isReady()) {
+            sendResponse(ConsumeResponse.newBuilder()
+                    .setHeartbeat(Heartbeat.newBuilder().setHoldReason(holdReason)));
+        }
     }
 
     /** Only deliveries wait for the result, because the consumer must be able to renew its leases at once. */

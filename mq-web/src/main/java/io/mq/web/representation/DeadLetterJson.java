@@ -64,7 +64,7 @@ public final class DeadLetterJson {
     @Schema(requiredProperties = {"reason", "count", "firstAt", "lastAt"})
     public record FailureReason(
             @Schema(
-                    enumeration = {"rejected", "attempts_exhausted", "lease_expired"},
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired", "time_limit"},
                     description = "Absent if the consumer parked the messages")
             String cause,
 
@@ -85,7 +85,7 @@ public final class DeadLetterJson {
     @Schema(requiredProperties = {"pattern", "example", "count", "firstAt", "lastAt"})
     public record FailurePattern(
             @Schema(
-                    enumeration = {"rejected", "attempts_exhausted", "lease_expired"},
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired", "time_limit"},
                     description = "Absent if the consumer parked the messages")
             String cause,
 
@@ -141,7 +141,7 @@ public final class DeadLetterJson {
             List<QueueJson.Place> messages,
 
             @Schema(
-                    enumeration = {"rejected", "attempts_exhausted", "lease_expired"},
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired", "time_limit"},
                     description = "Only messages with this failure cause")
             String cause,
 

@@ -199,7 +199,7 @@ public final class QueueJson {
             Integer perSecond,
 
             @Schema(
-                    enumeration = {"rejected", "attempts_exhausted", "lease_expired"},
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired", "time_limit"},
                     description = "Only messages with this failure cause")
             String cause,
 

@@ -156,6 +156,7 @@ public final class Backlog {
 
     public synchronized List<List<Granted>> lease(LeaseCommand command) {
         admit(command.admission(), command.now());
+        transitions.leaseTimes.extendAfterOutage(command.resumedAt(), command.now());
         transitions.advanceTime(command.now(), command.retries());
         return command.demands().stream()
                 .map(demand -> transitions.grant(demand, command))
@@ -642,6 +643,14 @@ public final class Backlog {
         return history.total(end);
     }
 
+    public synchronized long attemptsEndedByTimeLimit() {
+        return transitions.leaseTimes.endedByTimeLimit();
+    }
+
+    public synchronized boolean isNewOutage(long resumedAt, long now) {
+        return transitions.leaseTimes.isNewOutage(resumedAt, now);
+    }
+
     public synchronized RedriveProgress redriveProgress() {
         return job.progress();
     }
@@ -680,6 +689,7 @@ public final class Backlog {
             history.pack(out);
             circuitBreaker.pack(out);
             job.pack(out);
+            transitions.leaseTimes.pack(out);
         })));
         return pages;
     }
@@ -708,6 +718,7 @@ public final class Backlog {
         backlog.history.load(head);
         backlog.circuitBreaker.load(head);
         backlog.job.load(head);
+        backlog.transitions.leaseTimes.load(head);
         return backlog;
     }
 }

@@ -6,7 +6,8 @@ import java.util.Locale;
 public enum Cause {
     REJECTED,
     ATTEMPTS_EXHAUSTED,
-    LEASE_EXPIRED;
+    LEASE_EXPIRED,
+    TIME_LIMIT;
 
     @Override
     public String toString() {

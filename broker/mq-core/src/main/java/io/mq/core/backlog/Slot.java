@@ -25,10 +25,23 @@ final class Slot {
      *
      * @param heldCount how many messages the member held in total right after this lease was granted. If the lease
      *     expires, {@code heldMax} allows the next holder only half as many, to isolate a poison message.
+     * @param extensions how many outages have extended the lease since its last renewal
      */
-    record Hold(Lease lease, int heldCount) {
+    record Hold(Lease lease, int heldCount, int extensions) {
         int heapBytes() {
-            return 104 + lease.consumerId().length();
+            return 112 + lease.consumerId().length();
+        }
+
+        /** Extensions are rare, so they share a number with the count. */
+        void pack(Packer out) {
+            lease.pack(out);
+            out.add(((long) extensions << Integer.SIZE) | Integer.toUnsignedLong(heldCount));
+        }
+
+        static Hold unpack(Unpacker in) {
+            Lease lease = Lease.unpack(in);
+            long counts = in.nextLong();
+            return new Hold(lease, (int) counts, (int) (counts >> Integer.SIZE));
         }
     }
 
@@ -143,10 +156,7 @@ final class Slot {
         boolean hasSameHold = Objects.equals(hold, before.hold);
         out.add(hasSameHold);
         if (!hasSameHold) {
-            out.addOptional(Optional.ofNullable(hold), own -> {
-                own.lease.pack(out);
-                out.add(own.heldCount);
-            });
+            out.addOptional(Optional.ofNullable(hold), own -> own.pack(out));
         }
         out.addOptional(
                 Optional.ofNullable(compactAttributes), own -> own.expand().pack(out));
@@ -161,8 +171,7 @@ final class Slot {
         slot.time = before.time + in.nextLong();
         Hold hold = in.nextFlag()
                 ? before.hold
-                : in.nextOptional(() -> new Hold(Lease.unpack(in), in.nextInt()))
-                        .orElse(null);
+                : in.nextOptional(() -> Hold.unpack(in)).orElse(null);
         slots.add(slot, in.nextOptional(() -> MessageAttributes.unpack(in)).orElse(MessageAttributes.NONE));
         slots.hold(slot, hold);
         return slot;

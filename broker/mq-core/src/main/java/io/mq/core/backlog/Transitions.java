@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Applies leases, settlements and timeouts to the messages of a queue. */
 final class Transitions {
@@ -23,12 +24,16 @@ final class Transitions {
      */
     private static final int REASON_CHARS_MAX = 1 << 20;
 
+    private static final Set<SettlementAction> TIME_LIMITED =
+            Set.of(SettlementAction.RENEW, SettlementAction.REVIVE, SettlementAction.NACK);
+
     private final PartitionId partition;
     private final Slots slots;
     private final KeyOrder order;
     private final CircuitBreaker circuitBreaker;
     private final History history;
     private final RedriveJob job;
+    final LeaseTimes leaseTimes;
 
     /** The shard's feature level. Commands from before a rule changed must replay under the old rule. */
     int level = FeatureLevels.NEWEST;
@@ -46,13 +51,14 @@ final class Transitions {
         this.circuitBreaker = circuitBreaker;
         this.history = history;
         this.job = job;
+        this.leaseTimes = new LeaseTimes(slots);
     }
 
     List<Granted> grant(LeaseDemand demand, LeaseCommand command) {
         RetryPolicy retries = command.retries();
         List<Slot> picked =
                 LeaseSelection.from(slots, demand, retries, circuitBreaker.allowance(retries, command.now()));
-        Slot.Hold hold = new Slot.Hold(demand.lease(), demand.held() + picked.size());
+        Slot.Hold hold = new Slot.Hold(demand.lease(), demand.held() + picked.size(), 0);
         List<Granted> granted = new ArrayList<>(picked.size());
         for (Slot slot : picked) {
             granted.add(new Granted(
@@ -63,7 +69,10 @@ final class Transitions {
                     slot.attempts + 1,
                     slot.heldMax(retries),
                     slot.isAtLastRetry(retries)));
-            order.lease(slot, hold, command.now() + demand.lease().millis());
+            order.lease(
+                    slot,
+                    hold,
+                    LeaseTimes.end(demand.lease(), command.now(), demand.lease().millis()));
             circuitBreaker.leased(retries, command.now());
         }
         return granted;
@@ -85,8 +94,17 @@ final class Transitions {
     private void timeOut(Slot slot, long now, RetryPolicy retries) {
         if (slot.status != Status.LEASED && slot.expiresAt() <= now) {
             end(slot, DeliveryState.EXPIRED);
-        } else if (slot.status == Status.LEASED && ++slot.attempts >= retries.maxAttempts()) {
-            failPermanently(slot, Cause.LEASE_EXPIRED, slot.attributes().reason(), now, retries);
+        } else if (slot.status == Status.LEASED) {
+            expireLease(slot, now, retries);
+        } else {
+            order.queueUp(slot);
+        }
+    }
+
+    private void expireLease(Slot slot, long now, RetryPolicy retries) {
+        Cause cause = leaseTimes.expire(slot);
+        if (++slot.attempts >= retries.maxAttempts()) {
+            failPermanently(slot, cause, slot.attributes().reason(), now, retries);
         } else {
             order.queueUp(slot);
         }
@@ -98,6 +116,12 @@ final class Transitions {
                     .map(part -> end(part, DeliveryState.SKIPPED));
         }
         Slot slot = slots.find(settlement.offset());
+        if (slot != null && isPastTimeLimit(settlement, slot, now)) {
+            if (slot.status == Status.LEASED) {
+                expireLease(slot, now, retries);
+            }
+            return Optional.empty();
+        }
         return slot != null && applies(settlement, slot)
                 ? Optional.of(apply(settlement, slot, now, retries))
                 : Optional.empty();
@@ -105,6 +129,13 @@ final class Transitions {
 
     private static long rangeEndOf(MessageSettlement settlement) {
         return settlement.action() == SettlementAction.CANCEL ? settlement.offset() + 1 : settlement.endOffset();
+    }
+
+    /** A handler that was stopped at the time limit may be nacked before the queue has expired its lease. */
+    private static boolean isPastTimeLimit(MessageSettlement settlement, Slot slot, long now) {
+        return slot.hasLease(settlement.leaseId())
+                && now >= slot.hold.lease().deadline()
+                && TIME_LIMITED.contains(settlement.action());
     }
 
     private boolean dropsPartOfRange(MessageSettlement settlement) {
@@ -124,6 +155,7 @@ final class Transitions {
         return switch (settlement.action()) {
             case ACK -> isNewest;
             case RELEASE, NACK, REJECT, RENEW, PARK, FILTER, MISS -> isNewest && slot.status == Status.LEASED;
+            case REVIVE -> isNewest && (slot.status == Status.LEASED || slot.status == Status.READY);
             case COMMIT -> slot.hold != null;
             case FREE -> (slot.status == Status.PARKED && !slot.isRange()) || slot.status == Status.DELAYED;
             case SKIP -> slot.status != Status.LEASED;
@@ -142,23 +174,28 @@ final class Transitions {
                 slot.attempts++;
                 yield failPermanently(slot, Cause.REJECTED, settlement.reason(), now, retries);
             }
-            case RENEW -> {
-                slots.change(
-                        slot,
-                        Status.LEASED,
-                        now
-                                + settlement
-                                        .delay()
-                                        .map(Duration::toMillis)
-                                        .orElse(slot.hold.lease().millis()));
-                yield DeliveryState.LEASED;
-            }
+            case RENEW, REVIVE -> renew(settlement, slot, now);
             case PARK -> setAside(slot, Status.PARKED, now, Optional.empty(), settlement.reason());
             case FILTER -> end(slot, DeliveryState.FILTERED);
             case MISS -> end(slot, DeliveryState.REMOVED);
             case FREE -> slot.attributes().cause().isPresent() ? requeue(slot) : free(slot);
             case SKIP, CANCEL, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
         };
+    }
+
+    private DeliveryState renew(MessageSettlement settlement, Slot slot, long now) {
+        long millis = settlement
+                .delay()
+                .map(Duration::toMillis)
+                .orElse(slot.hold.lease().millis());
+        if (slot.status == Status.READY) {
+            // The worker is alive, so the expiry was no failed attempt.
+            slot.attempts--;
+            order.lease(slot, slot.hold, now);
+        }
+        // Only the broker renews for no time, when it knows that no worker has the message.
+        leaseTimes.renew(slot, now, millis, millis == 0 && level >= FeatureLevels.RELEASE_0_6);
+        return DeliveryState.LEASED;
     }
 
     private DeliveryState complete(Slot slot, RetryPolicy retries) {

@@ -20,6 +20,7 @@ import io.mq.core.delivery.LagScanner;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.memory.Share;
 import io.mq.core.queue.Queues;
+import io.mq.core.queue.context.Outages;
 import io.mq.core.queue.context.StateMemory;
 import io.mq.core.state.StateView;
 import io.mq.core.task.BackgroundTask;
@@ -74,7 +75,8 @@ record GroupParts(
                 starter,
                 configurer,
                 activity,
-                List.of(storage.repairer(), storage.tiering()));
+                List.of(storage.repairer(), storage.tiering()),
+                watchOutages(shards, platform));
         Queues queues = queues(node, host, shards.state(), delivery, publishing.queueMemory());
         catalog.topics().beforeDeletion(queues.maintenance()::prepareDeletion);
 
@@ -101,6 +103,17 @@ record GroupParts(
                 new IdleGroups(shards, groups, limiter, queues.dispatchers(), config.delivery(), delivery::execute);
         return new GroupParts(
                 groups, queues, subscriptions, registry, sequencer, starter, limiter, admission, scanner, stalls, idle);
+    }
+
+    private static Outages watchOutages(Shards shards, BrokerPlatform platform) {
+        Outages outages = new Outages(
+                shards.count(),
+                shards.availability()::hasLeader,
+                group -> shards.coordinatorShard(group).number(),
+                platform.clock(),
+                platform.nanoClock());
+        shards.all().forEach(shard -> shard.leadership().onChange(() -> outages.interrupted(shard.number())));
+        return outages;
     }
 
     private static Queues queues(

@@ -21,6 +21,7 @@ import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
+import io.mq.core.queue.context.Outages;
 import io.mq.core.queue.context.QueueHost;
 import io.mq.core.state.StateView;
 import io.mq.core.task.BackgroundTasks;
@@ -48,6 +49,7 @@ final class QueueShards implements QueueHost {
     private final GroupConfigurer configurer;
     private final GroupActivity activity;
     private final List<CopySearch> searches;
+    private final Outages outages;
 
     QueueShards(
             Shards shards,
@@ -58,7 +60,8 @@ final class QueueShards implements QueueHost {
             GroupStarter starter,
             GroupConfigurer configurer,
             GroupActivity activity,
-            List<CopySearch> searches) {
+            List<CopySearch> searches,
+            Outages outages) {
         this.shards = shards;
         this.topics = topics;
         this.publisher = publisher;
@@ -68,6 +71,7 @@ final class QueueShards implements QueueHost {
         this.configurer = configurer;
         this.activity = activity;
         this.searches = searches;
+        this.outages = outages;
     }
 
     @Override
@@ -122,6 +126,11 @@ final class QueueShards implements QueueHost {
     @Override
     public BackgroundTasks tasks() {
         return shards.tasks();
+    }
+
+    @Override
+    public Outages outages() {
+        return outages;
     }
 
     @Override

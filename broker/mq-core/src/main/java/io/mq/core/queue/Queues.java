@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -84,7 +85,7 @@ public final class Queues {
                 background,
                 random);
         this.dispatchers = new Dispatchers(context, config);
-        this.settler = new Settler(context);
+        this.settler = new Settler(context, dispatchers::settle);
         this.operations = new QueueOperations(context, dispatchers);
         this.maintenance = new QueueMaintenance(context, dispatchers.bypasses());
     }
@@ -95,6 +96,11 @@ public final class Queues {
 
     public QueueOperations operations() {
         return operations;
+    }
+
+    /** Keeps leases from expiring until clients can connect to this node. */
+    public void awaitListeners(BooleanSupplier areOpen) {
+        context.host().outages().awaitListeners(areOpen);
     }
 
     public Purges purges() {

@@ -158,6 +158,7 @@ public final class Simulation {
         add(20, onGroup(true, workers::work), Feature.QUEUE_GROUPS);
         add(3, onGroup(true, busyKeys::burst), Feature.QUEUE_GROUPS, Feature.FEW_KEYS);
         add(4, workers::settleHeld, Feature.QUEUE_GROUPS);
+        add(1, onGroup(true, new LongJobs(world, workers, this::reconnect)::run), Feature.QUEUE_GROUPS);
         add(3, onGroup(true, workers::redrive), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
         add(3, onGroup(true, workers::triage), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
         add(5, transactions::transact, Feature.TRANSACTIONS);

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 final class QueueModel {
     private final RetryPolicy retries;
     private final boolean isNewestLevel;
+    private long extendedAt;
     private final List<Message> messages = new ArrayList<>();
 
     private static final class Message {
@@ -27,6 +28,9 @@ final class QueueModel {
         DeliveryState state = DeliveryState.READY;
 
         long until;
+
+        long deadline;
+        int extensions;
         int attempts;
         boolean hasFailedForGood;
 
@@ -77,8 +81,7 @@ final class QueueModel {
         for (int offset = 0; offset < size(); offset++) {
             Message message = messages.get(offset);
             if (message.state == DeliveryState.LEASED && message.until <= now) {
-                takeBackAfter(offset);
-                fail(message, DeliveryState.READY);
+                expire(offset);
             }
             if (message.state == DeliveryState.DELAYED && message.until <= now) {
                 message.state = DeliveryState.READY;
@@ -87,6 +90,27 @@ final class QueueModel {
                     && message.expiresAt <= now) {
                 message.state = DeliveryState.EXPIRED;
                 message.leaseId = 0;
+            }
+        }
+    }
+
+    private void expire(int offset) {
+        Message message = messages.get(offset);
+        message.deadline = message.until == message.deadline ? 0 : message.deadline;
+        takeBackAfter(offset);
+        fail(message, DeliveryState.READY);
+    }
+
+    /** The model's leases are short, so each gets the minimum of five seconds. */
+    void resume(long now) {
+        if (now <= extendedAt) {
+            return;
+        }
+        extendedAt = now;
+        for (Message message : messages) {
+            long until = Math.min(now + 5000, message.deadline);
+            if (message.state == DeliveryState.LEASED && until >= message.until + 1000 && message.extensions++ < 5) {
+                message.until = until;
             }
         }
     }
@@ -132,7 +156,9 @@ final class QueueModel {
         }
         message.state = DeliveryState.LEASED;
         message.leaseId = demand.lease().id();
-        message.until = now + demand.lease().millis();
+        message.deadline = demand.lease().deadline();
+        message.extensions = 0;
+        message.until = Math.min(now + demand.lease().millis(), message.deadline);
     }
 
     /** Applies a settlement to the model. Returns false if the queue should ignore the settlement. */
@@ -142,13 +168,19 @@ final class QueueModel {
         if (message.state == DeliveryState.PREPARED || !applies(settlement, message)) {
             return false;
         }
-        if (message.state == DeliveryState.LEASED
-                && settlement.action() != SettlementAction.ACK
-                && settlement.action() != SettlementAction.RENEW) {
+        boolean isRenewal =
+                settlement.action() == SettlementAction.RENEW || settlement.action() == SettlementAction.REVIVE;
+        if (now >= message.deadline && (isRenewal || settlement.action() == SettlementAction.NACK)) {
+            if (message.state == DeliveryState.LEASED) {
+                expire(offset);
+            }
+            return false;
+        }
+        if (message.state == DeliveryState.LEASED && settlement.action() != SettlementAction.ACK && !isRenewal) {
             takeBackAfter(offset);
         }
         message.until = now + settlement.delay().orElseThrow().toMillis();
-        message.leaseId = settlement.action() == SettlementAction.RENEW ? message.leaseId : 0;
+        message.leaseId = isRenewal ? message.leaseId : 0;
         switch (settlement.action()) {
             case ACK -> message.state = DeliveryState.DONE;
             case RELEASE -> message.state = DeliveryState.READY;
@@ -165,7 +197,13 @@ final class QueueModel {
                 message.state = DeliveryState.READY;
             }
             case SKIP, CANCEL, DISCARD_DEAD, DISCARD_PARKED -> message.state = DeliveryState.SKIPPED;
-            case RENEW, FILTER, MISS, COMMIT -> {}
+            case RENEW, REVIVE -> {
+                message.attempts -= message.state == DeliveryState.READY ? 1 : 0;
+                message.state = DeliveryState.LEASED;
+                message.until = Math.min(message.until, message.deadline);
+                message.extensions = 0;
+            }
+            case FILTER, MISS, COMMIT -> {}
         }
         return true;
     }
@@ -178,6 +216,8 @@ final class QueueModel {
                         || (isOpen((int) settlement.offset()) && message.state != DeliveryState.LEASED);
             case DISCARD_DEAD -> message.state == DeliveryState.DEAD;
             case DISCARD_PARKED -> message.state == DeliveryState.PARKED;
+            case REVIVE ->
+                message.leaseId == settlement.leaseId() && state((int) settlement.offset()) != DeliveryState.BLOCKED;
             case ACK -> message.leaseId == settlement.leaseId();
             default -> message.leaseId == settlement.leaseId() && message.state == DeliveryState.LEASED;
         };

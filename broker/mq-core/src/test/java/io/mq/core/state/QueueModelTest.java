@@ -88,6 +88,8 @@ class QueueModelTest {
             SettlementAction.RELEASE,
             SettlementAction.REJECT,
             SettlementAction.RENEW,
+            SettlementAction.REVIVE,
+            SettlementAction.REVIVE,
             SettlementAction.PARK,
             SettlementAction.FREE,
             SettlementAction.SKIP,
@@ -227,7 +229,12 @@ class QueueModelTest {
             Admission admission = new Admission(
                     FIRST + from, FIRST + published.size(), List.copyOf(published.subList(from, published.size())));
             LeaseDemand demand = new LeaseDemand(
-                    new Lease(log.size(), random.nextInt(3), "worker", 50 + random.nextInt(200)),
+                    new Lease(
+                            log.size(),
+                            random.nextInt(3),
+                            "worker",
+                            50 + random.nextInt(200),
+                            random.nextBoolean() ? Lease.NO_DEADLINE : now + 50 + random.nextInt(400)),
                     messagesMax,
                     1000,
                     held,
@@ -354,6 +361,11 @@ class QueueModelTest {
             follower = leader;
             leader = next;
             now += random.nextInt(100) - 50;
+            if (random.nextInt(4) == 0) {
+                commit(new LeaseCommand(QUEUE, now, retries, Admission.NONE, List.of(), now));
+                model.resume(now);
+                model.passTime(now);
+            }
         }
 
         private void follow(Replica replica) {
@@ -383,7 +395,7 @@ class QueueModelTest {
 
         private void finishAll() {
             List.copyOf(prepared).forEach(this::decide);
-            now += 1000;
+            now += 6000;
             lease(0, 1);
             redrive();
             for (List<MessageSettlement> acks = lease(10, 0); !acks.isEmpty(); acks = lease(10, 0)) {

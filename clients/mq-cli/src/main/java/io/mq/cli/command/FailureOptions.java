@@ -12,7 +12,7 @@ final class FailureOptions {
 
     @Option(
             names = "--cause",
-            paramLabel = "rejected|attempts_exhausted|lease_expired",
+            paramLabel = "rejected|attempts_exhausted|lease_expired|time_limit",
             description = "Select messages with this failure cause.")
     private String cause;
 

@@ -33,8 +33,12 @@ public final class ShardAvailability {
 
     /** Returns whether a shard has a leader, and commits what this node proposes. */
     public boolean isAvailable(int shard) {
+        return hasLeader(shard) && !isOverdue(shard);
+    }
+
+    public boolean hasLeader(int shard) {
         Leadership leadership = shards.get(shard).leadership();
-        return (leadership.isLeading() || leadership.otherLeader().isPresent()) && !isOverdue(shard);
+        return leadership.isLeading() || leadership.otherLeader().isPresent();
     }
 
     /** Returns whether a shard has failed to commit for longer than an election takes, while another is available. */

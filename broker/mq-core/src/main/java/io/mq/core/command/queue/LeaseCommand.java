@@ -21,9 +21,20 @@ import java.util.OptionalLong;
  * <p>The command first brings the queue up to date: it adds the new messages in {@code admission}, and ends the leases
  * and retry delays that have expired. Then it leases ready messages, and returns one list of messages for each
  * {@link LeaseDemand}. If {@code demands} is empty, only the first step happens.
+ *
+ * @param resumedAt the end of a recent outage in which workers could not renew, or 0. Leases from before it are extended.
  */
-public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admission admission, List<LeaseDemand> demands)
+public record LeaseCommand(
+        QueueId queue, long now, RetryPolicy retries, Admission admission, List<LeaseDemand> demands, long resumedAt)
         implements Command<List<List<LeaseCommand.Granted>>> {
+
+    public LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admission admission, List<LeaseDemand> demands) {
+        this(queue, now, retries, admission, demands, 0);
+    }
+
+    private LeaseCommand withResumedAt(long time) {
+        return new LeaseCommand(queue, now, retries, admission, demands, time);
+    }
 
     /**
      * The new messages to add to the queue, from one offset range of the log. The command carries their metadata, so
@@ -75,14 +86,45 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
      *
      * @param id a random number that forms the lease token together with the message's offset
      * @param memberId a random number shared by all leases of one worker stream
+     * @param deadline when the group's time limit ends the lease despite renewals
      */
-    public record Lease(long id, long memberId, String consumerId, long millis) {
+    public record Lease(long id, long memberId, String consumerId, long millis, long deadline) {
+        public static final long NO_DEADLINE = Long.MAX_VALUE;
+
+        /** Replaces a deadline that has ended its lease. It is in the past by any clock. */
+        private static final long REACHED = -1;
+
+        public Lease(long id, long memberId, String consumerId, long millis) {
+            this(id, memberId, consumerId, millis, NO_DEADLINE);
+        }
+
+        public boolean hasDeadline() {
+            return deadline != NO_DEADLINE;
+        }
+
+        public Lease endedByTimeLimit() {
+            return new Lease(id, memberId, consumerId, millis, REACHED);
+        }
+
+        public boolean isEndedByTimeLimit() {
+            return deadline == REACHED;
+        }
+
+        /** A negated duration announces a deadline, so that other leases keep the layout of mq 0.3.0. */
         public void pack(Packer out) {
-            out.add(id).add(memberId).add(consumerId).add(millis);
+            out.add(id).add(memberId).add(consumerId);
+            if (hasDeadline()) {
+                out.add(-millis).add(deadline);
+            } else {
+                out.add(millis);
+            }
         }
 
         public static Lease unpack(Unpacker in) {
-            return new Lease(in.nextLong(), in.nextLong(), in.nextText(), in.nextLong());
+            Lease read = new Lease(in.nextLong(), in.nextLong(), in.nextText(), in.nextLong());
+            return read.millis < 0
+                    ? new Lease(read.id, read.memberId, read.consumerId, -read.millis, in.nextLong())
+                    : read;
         }
     }
 
@@ -147,6 +189,13 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
     }
 
     @Override
+    public int requiredLevel() {
+        return resumedAt != 0 || demands.stream().anyMatch(demand -> demand.lease.hasDeadline())
+                ? FeatureLevels.RELEASE_0_6
+                : Command.super.requiredLevel();
+    }
+
+    @Override
     public CommandTraits traits() {
         return traitsOfAdmitting(admission.arrivals);
     }
@@ -180,18 +229,29 @@ public record LeaseCommand(QueueId queue, long now, RetryPolicy retries, Admissi
             demands.forEach(demand ->
                     out.addAll(demand.choices, each -> out.add(each.offset).add(each.predecessor)));
         }
+        if (resumedAt != 0) {
+            out.add(resumedAt);
+        }
     }
 
     public static LeaseCommand unpackWithChoices(Unpacker in) {
-        LeaseCommand plain = unpack(in);
+        LeaseCommand plain = unpackCommonFields(in);
         List<LeaseDemand> demands = new ArrayList<>();
         for (LeaseDemand demand : plain.demands) {
             demands.add(demand.of(in.nextList(() -> new Choice(in.nextLong(), in.nextLong()))));
         }
-        return new LeaseCommand(plain.queue, plain.now, plain.retries, plain.admission, demands);
+        return new LeaseCommand(plain.queue, plain.now, plain.retries, plain.admission, demands, unpackResumedAt(in));
     }
 
     public static LeaseCommand unpack(Unpacker in) {
+        return unpackCommonFields(in).withResumedAt(unpackResumedAt(in));
+    }
+
+    private static long unpackResumedAt(Unpacker in) {
+        return in.hasNext() ? in.nextLong() : 0;
+    }
+
+    private static LeaseCommand unpackCommonFields(Unpacker in) {
         return new LeaseCommand(
                 in.nextQueue(),
                 in.nextLong(),

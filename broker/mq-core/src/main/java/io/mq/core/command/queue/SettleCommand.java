@@ -46,7 +46,9 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
         /** Like {@code SKIP}, but applies only to a parked message. */
         DISCARD_PARKED,
         /** Drops a message that is neither leased nor dead, even an unread one. Needs the feature level of 0.6. */
-        CANCEL;
+        CANCEL,
+        /** Like {@code RENEW}, but also restores an expired lease whose message is ready. Requires feature level 10. */
+        REVIVE;
 
         /** Returns whether the action can drop an unreadable range, and so has an end offset instead of a lease. */
         public boolean dropsRanges() {

@@ -221,16 +221,15 @@ final class Explainer {
         return switch (item.status()) {
             case READY ->
                 "The message is ready for %s%s. %s"
-                        .formatted(
-                                attempt,
-                                item.lease()
-                                        .map(lease ->
-                                                ", since its lease to '%s' has expired".formatted(lease.consumerId()))
-                                        .orElse(""),
-                                whyNotYet(backlog, item));
+                        .formatted(attempt, item.lease().map(Explainer::expiry).orElse(""), whyNotYet(backlog, item));
             case LEASED ->
                 "The message is leased to '%s' until %s, for %s."
-                        .formatted(item.lease().orElseThrow().consumerId(), time, attempt);
+                                .formatted(item.lease().orElseThrow().consumerId(), time, attempt)
+                        + item.lease()
+                                .filter(Lease::hasDeadline)
+                                .map(lease -> " The time limit ends the attempt at %s."
+                                        .formatted(Instant.ofEpochMilli(lease.deadline())))
+                                .orElse("");
             case DELAYED -> "The message is delayed until %s, for %s.".formatted(time, attempt);
             case BLOCKED ->
                 "The message is blocked by offset %d, which has the same key and is %s."
@@ -256,6 +255,12 @@ final class Explainer {
         };
     }
 
+    private static String expiry(Lease lease) {
+        return lease.isEndedByTimeLimit()
+                ? ", since the time limit ended the attempt of '%s'".formatted(lease.consumerId())
+                : ", since its lease to '%s' has expired".formatted(lease.consumerId());
+    }
+
     private String holder(Backlog backlog, Item item) {
         return context.state()
                 .transactionHolding(backlog.id(), item.offset())
@@ -272,6 +277,7 @@ final class Explainer {
                     case REJECTED -> "its consumer rejected it";
                     case ATTEMPTS_EXHAUSTED -> "its last attempt (%d) failed".formatted(item.attempts());
                     case LEASE_EXPIRED -> "the lease of its last attempt (%d) expired".formatted(item.attempts());
+                    case TIME_LIMIT -> "the time limit ended its last attempt (%d)".formatted(item.attempts());
                 })
                 .orElse("its consumer requested it");
     }

@@ -27,6 +27,7 @@ public record QueueStatistics(
         Map<DeliveryState, Long> counts,
         Duration oldestAge,
         long stateBytes,
+        long attemptsEndedByTimeLimit,
         RedriveProgress redrive,
         int pausedPartitions,
         List<String> pauses) {
@@ -66,6 +67,7 @@ public record QueueStatistics(
                 backlogs.stream()
                         .mapToLong(backlog -> backlog.footprint().used())
                         .sum(),
+                backlogs.stream().mapToLong(Backlog::attemptsEndedByTimeLimit).sum(),
                 backlogs.stream().map(Backlog::redriveProgress).reduce(RedriveProgress.NONE, RedriveProgress::plus),
                 pauses.size(),
                 PartitionStalls.abridged(topic, pauses));

@@ -4,6 +4,10 @@ import io.mq.core.backlog.Backlog;
 import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.queue.LeaseCommand;
+import io.mq.core.command.queue.LeaseCommand.Admission;
+import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.delivery.DeliveryContext;
@@ -16,6 +20,7 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupPause;
 import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
 import java.util.ArrayList;
@@ -145,7 +150,7 @@ public record QueueContext(
 
     public CompletableFuture<List<Optional<DeliveryState>>> settle(
             Topic topic, QueueId queue, List<MessageSettlement> settlements) {
-        return submit(
+        return submitWatched(
                 topic,
                 queue,
                 new SettleCommand(queue, now(), state.settings(queue.group()).retries(), settlements));
@@ -166,6 +171,13 @@ public record QueueContext(
         return all(commands);
     }
 
+    /** Submits a lease command. Any such command can expire leases, so each reports a recent outage. */
+    public CompletableFuture<List<List<LeaseCommand.Granted>>> lease(
+            Topic topic, QueueId queue, RetryPolicy retries, Admission admission, List<LeaseDemand> demands) {
+        return submitWatched(
+                topic, queue, new LeaseCommand(queue, now(), retries, admission, demands, resumedAt(topic, queue)));
+    }
+
     public <R> CompletableFuture<R> submit(Topic topic, QueueId queue, Command<R> command) {
         return submit(topic, queue.partition().partition(), command);
     }
@@ -180,6 +192,15 @@ public record QueueContext(
         CompletableFuture<R> submitted = host.submit(topic, partition, command);
         background.charge(bytes);
         return submitted.whenComplete((answer, failure) -> background.release(bytes));
+    }
+
+    private <R> CompletableFuture<R> submitWatched(Topic topic, QueueId queue, Command<R> command) {
+        return host.outages().watch(topic.shardOf(queue.partition().partition()), submit(topic, queue, command));
+    }
+
+    /** Returns the value for {@link LeaseCommand#resumedAt}. */
+    public long resumedAt(Topic topic, QueueId queue) {
+        return host.hasLevel(FeatureLevels.RELEASE_0_6) ? host.outages().resumedAt(topic, queue) : 0;
     }
 
     /**

@@ -61,6 +61,8 @@ public interface QueueHost {
 
     BackgroundTasks tasks();
 
+    Outages outages();
+
     boolean hasLevel(int level);
 
     boolean leads(Topic topic, int partition);

@@ -2,10 +2,12 @@ package io.mq.core.queue.lease;
 
 import io.mq.core.capacity.Capacity;
 import io.mq.core.capacity.Holder;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Filter;
+import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -16,8 +18,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -25,12 +30,16 @@ import java.util.stream.Stream;
  * The dispatchers of a node. There is one for each queue group and topic that has members on this node. Thread-safe.
  */
 public final class Dispatchers {
+    /** Workers learn about once a second why messages are held back. */
+    private static final int REVIEWS_PER_HOLD_CHECK = 10;
+
     private final QueueContext context;
     private final DeliveryConfig config;
     private final Throttles throttles;
     private final PrioritySearches searches;
     private final KeyBypasses bypasses;
     private final Capacity memberLimit;
+    private final AtomicLong reviews = new AtomicLong();
 
     /** The dispatchers by topic id and group name. Modified only while holding {@code this}. */
     private final Map<Integer, Map<String, Served>> byTopic = new ConcurrentHashMap<>();
@@ -155,6 +164,12 @@ public final class Dispatchers {
         }
     }
 
+    /** Submits a worker's settlements. Its renewals revive expired leases, as far as the group's limits allow. */
+    public CompletableFuture<List<Optional<DeliveryState>>> settle(
+            Topic topic, QueueId queue, List<MessageSettlement> settlements) {
+        return new Revivals(context, throttles).settle(topic, queue, settlements);
+    }
+
     /** Ends all members of a topic that has been removed from this node. */
     public void end(Topic topic, BrokerException reason) {
         byTopic.getOrDefault(topic.id(), Map.of())
@@ -168,6 +183,9 @@ public final class Dispatchers {
      */
     public void review() {
         throttles.removeOutdated();
+        if (reviews.incrementAndGet() % REVIEWS_PER_HOLD_CHECK == 0) {
+            all().forEach(this::reportHold);
+        }
         searches.removeObsolete();
         bypasses.removeObsolete();
         all().forEach(served -> context.host()
@@ -175,6 +193,11 @@ public final class Dispatchers {
                 .ifPresentOrElse(
                         reason -> served.dispatcher.end(Membership.class::isInstance, reason),
                         served.dispatcher::wake));
+    }
+
+    private void reportHold(Served served) {
+        String reason = HoldReasons.of(context, served.group, served.dispatcher.topic());
+        served.dispatcher.afterPendingTasks(() -> served.members.forEach(member -> member.held(reason)));
     }
 
     /** Ends all members and rejects new ones. */

@@ -7,7 +7,6 @@ import io.mq.core.backlog.MessageChooser;
 import io.mq.core.backlog.MessageChooser.KeyAffinity;
 import io.mq.core.backlog.MessageChooser.Result;
 import io.mq.core.backlog.MessageChooser.Stop;
-import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
@@ -243,7 +242,7 @@ final class LeasePlanner {
             context.intake().setSearching(queue, wantsMore && unread > 0);
             hasSubmitted = !demands.isEmpty() || admission.to() > admission.from() || summary.isDue();
             return hasSubmitted
-                    ? context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, demands))
+                    ? context.lease(topic, queue, retries, admission, demands)
                     : CompletableFuture.completedFuture(List.of());
         }
 

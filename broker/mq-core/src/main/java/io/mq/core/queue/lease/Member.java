@@ -1,5 +1,6 @@
 package io.mq.core.queue.lease;
 
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
@@ -39,6 +40,9 @@ public abstract class Member {
 
     private long reservedBytes;
 
+    /** The terms of the last proposed lease, or null. The group's settings may change before it is delivered. */
+    private LeaseTerms proposedTerms;
+
     Member(QueueContext context, WorkRequest request) {
         this.context = context;
         this.request = request;
@@ -60,11 +64,7 @@ public abstract class Member {
         }
 
         LeaseDemand demand(int messagesMax) {
-            Lease lease = new Lease(
-                    member.context.random().nextLong(),
-                    member.id,
-                    member.request.name(),
-                    member.lease().toMillis());
+            Lease lease = member.newLease();
             return new LeaseDemand(lease, messagesMax, bytes, held, isNewBatch, member.request.takesKeyRuns());
         }
     }
@@ -87,6 +87,9 @@ public abstract class Member {
 
     /** Called before the dispatcher looks for messages, and so before each call to {@link #idle}. */
     void beginStep() {}
+
+    /** Called periodically with the text from {@link HoldReasons}. */
+    void held(String reason) {}
 
     /**
      * Called while the isolation of a suspected poison message keeps messages from this member. Returns true if the
@@ -125,11 +128,26 @@ public abstract class Member {
         GroupSettings settings = context.state().settings(request.group());
         return new LeaseTerms(
                 request.lease().orElseGet(settings::lease),
-                settings.timeLimit(),
+                settings.timeLimit().filter(limit -> context.host().hasLevel(FeatureLevels.RELEASE_0_6)),
                 settings.retries().shownMaxAttempts());
     }
 
+    private Lease newLease() {
+        proposedTerms = terms();
+        long deadline = proposedTerms
+                .timeLimit()
+                .map(limit -> context.now() + limit.toMillis())
+                .orElse(Lease.NO_DEADLINE);
+        return new Lease(
+                context.random().nextLong(),
+                id,
+                request.name(),
+                proposedTerms.duration().toMillis(),
+                deadline);
+    }
+
     final LeasedBatch leasedBatch(Topic topic, List<LeasedBatch.Share> shares) {
-        return new LeasedBatch(context, topic, terms(), shares, request.permissionCheck());
+        return new LeasedBatch(
+                context, topic, shares.isEmpty() ? terms() : proposedTerms, shares, request.permissionCheck());
     }
 }

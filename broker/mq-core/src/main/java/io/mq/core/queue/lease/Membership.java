@@ -64,6 +64,7 @@ public final class Membership extends Member {
     private volatile boolean hasCredit = true;
 
     private boolean hasLeaseFailed;
+    private String holdReason = "";
 
     /** The drain in progress, or null. */
     private Drain drain;
@@ -91,9 +92,9 @@ public final class Membership extends Member {
     public enum LeaveReason {
         /** The consumer closed the stream normally. Its messages are released. */
         FINISHED,
-        /** The consumer disconnected. Its leases are shortened to a brief grace period. */
+        /** The consumer cancelled the stream or closed its connection. Its leases are shortened to the grace period. */
         GONE,
-        /** The consumer was redirected to another node. Its leases are unchanged. */
+        /** The server ended the stream, for example because the consumer was silent. Its leases are unchanged. */
         SENT_AWAY
     }
 
@@ -294,6 +295,14 @@ public final class Membership extends Member {
         Kind kind = reason.reason().kind();
         if (kind == Kind.DATA_LOSS || kind == Kind.INTERNAL || reason.reason() == Reason.JOURNAL_FAILED) {
             dispatcher.remove(this, topic -> end(topic, reason));
+        }
+    }
+
+    @Override
+    void held(String reason) {
+        if (!reason.equals(holdReason)) {
+            holdReason = reason;
+            worker.held(reason);
         }
     }
 

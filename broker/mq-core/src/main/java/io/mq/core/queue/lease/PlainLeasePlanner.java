@@ -2,7 +2,6 @@ package io.mq.core.queue.lease;
 
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
@@ -165,8 +164,8 @@ final class PlainLeasePlanner {
             int missing = demands.stream().mapToInt(LeaseDemand::messagesMax).sum() - supply.summary.ready();
             int readAhead = context.memory().mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED;
             int wanted = Math.min(supply.unread, Math.max(missing, readAhead));
-            Function<Admission, CompletableFuture<List<List<Granted>>>> submit = admission ->
-                    context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, demands));
+            Function<Admission, CompletableFuture<List<List<Granted>>>> submit =
+                    admission -> context.lease(topic, queue, retries, admission, demands);
             boolean hasOtherWork = supply.summary.ready() > 0 || supply.summary.isDue();
             if (missing <= 0 || wanted <= 0) {
                 return submit.apply(Admission.NONE);

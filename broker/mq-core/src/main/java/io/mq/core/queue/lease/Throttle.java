@@ -99,6 +99,13 @@ final class Throttle {
         return free;
     }
 
+    /** Lends one permit out of turn, because the job is already running. The rate limit counts only deliveries. */
+    synchronized boolean tryBorrowForRevival() {
+        boolean isFree = isCaughtUp() && countLeased() + lent < limits().concurrency();
+        lent += isFree ? 1 : 0;
+        return isFree;
+    }
+
     /** @param used how many of the permits have led to a lease */
     synchronized void giveBack(int permits, int used) {
         refill();

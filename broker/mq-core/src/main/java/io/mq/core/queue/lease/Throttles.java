@@ -17,13 +17,18 @@ final class Throttles {
 
     /** Returns the throttle of a group that has limits, or throws unless this node is the group's coordinator. */
     Throttle require(String group) {
-        long since = context.host()
-                .coordinatorSinceNanos(group)
+        return ifCoordinator(group)
                 .orElseThrow(
                         () -> BrokerException.notLeading("only its coordinator serves a group with limits; retry"));
-        return byGroup.compute(
-                group,
-                (name, known) -> known != null && known.isCurrent() ? known : new Throttle(context, group, since));
+    }
+
+    Optional<Throttle> ifCoordinator(String group) {
+        return context.host()
+                .coordinatorSinceNanos(group)
+                .map(since -> byGroup.compute(
+                        group,
+                        (name, known) ->
+                                known != null && known.isCurrent() ? known : new Throttle(context, group, since)));
     }
 
     Optional<Throttle> find(String group) {

@@ -29,6 +29,9 @@ public interface Worker {
     /** Passes a leased batch to the worker, which must either open or release it. */
     void take(LeasedBatch leasedBatch);
 
+    /** Reports a change of the reason why the group holds messages back. The empty string means that it no longer does. */
+    default void held(String reason) {}
+
     /** Ends the stream. The worker's unsettled messages stay leased. */
     void end(BrokerException reason);
 }

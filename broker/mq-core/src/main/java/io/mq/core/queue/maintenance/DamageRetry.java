@@ -3,7 +3,6 @@ package io.mq.core.queue.maintenance;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Item;
-import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.message.Place;
@@ -139,8 +138,7 @@ final class DamageRetry {
                 return CompletableFuture.completedFuture(false);
             }
             position = admission.to();
-            return context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of()))
-                    .thenApply(none -> true);
+            return context.lease(topic, queue, retries, admission, List.of()).thenApply(none -> true);
         });
     }
 

@@ -5,7 +5,6 @@ import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
@@ -102,6 +101,7 @@ public final class QueueMaintenance {
     /** Runs one maintenance pass. Must be called periodically. The interval determines the precision of delays. */
     public synchronized void step() {
         StateView state = context.state();
+        context.host().outages().tick();
         context.memory().measure();
         Set<QueueId> openCircuitsNow = new HashSet<>();
         long nowNanos = context.nanoTime();
@@ -197,10 +197,15 @@ public final class QueueMaintenance {
         RetryPolicy retries = context.state().settings(queue.group()).retries();
         BacklogSummary summary = backlog.summary(context.now(), retries);
         Subject subject = new Subject(topic, queue);
-        if (summary.isDue() && (hasTimers(backlog) || !isExpiryHeld(topic))) {
+        boolean hasLeases = summary.leased() > 0;
+        // Lease commands during an outage would use up the extensions that the leases need after it.
+        boolean mayAdvance = !hasLeases || !context.host().outages().isOngoing(topic, queue);
+        boolean isDue =
+                summary.isDue() || (hasLeases && backlog.isNewOutage(context.resumedAt(topic, queue), context.now()));
+        if (mayAdvance && isDue && (hasTimers(backlog) || !isExpiryHeld(topic))) {
             timeouts.start(subject, () -> advance(topic, queue, retries, Admission.NONE));
         }
-        if (readAhead(topic, queue, summary) > 0) {
+        if (mayAdvance && readAhead(topic, queue, summary) > 0) {
             readingAhead.start(subject, () -> admit(topic, backlog, retries));
         }
         if (bypasses.isNeeded(backlog, summary) && context.memory().mayReadAhead() && !isExpiryHeld(topic)) {
@@ -266,8 +271,7 @@ public final class QueueMaintenance {
     }
 
     private CompletableFuture<Boolean> advance(Topic topic, QueueId queue, RetryPolicy retries, Admission admission) {
-        return context.submit(topic, queue, new LeaseCommand(queue, context.now(), retries, admission, List.of()))
-                .thenApply(none -> false);
+        return context.lease(topic, queue, retries, admission, List.of()).thenApply(none -> false);
     }
 
     /** @param retention the task that reports failed copies */

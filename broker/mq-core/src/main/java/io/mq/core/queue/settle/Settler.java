@@ -30,8 +30,16 @@ public final class Settler {
 
     private final QueueContext context;
     private final Copier copier;
+    private final Submitter submitter;
 
-    public Settler(QueueContext context) {
+    /** Submits one command, like {@link QueueContext#settle}. */
+    public interface Submitter {
+        CompletableFuture<List<Optional<DeliveryState>>> settle(
+                Topic topic, QueueId queue, List<MessageSettlement> settlements);
+    }
+
+    public Settler(QueueContext context, Submitter submitter) {
+        this.submitter = submitter;
         this.context = context;
         this.copier = new Copier(context);
     }
@@ -108,7 +116,7 @@ public final class Settler {
             Topic topic, QueueId queue, Bundle bundle) {
         List<MessageSettlement> settlements = bundle.messageSettlements;
         if (bundle.reasonChars == 0) {
-            return context.settle(topic, queue, settlements);
+            return submitter.settle(topic, queue, settlements);
         }
         StateMemory.Claim claim = context.memory().claim();
         try {
@@ -117,7 +125,7 @@ public final class Settler {
                             ? each
                             : new MessageSettlement(each.offset(), each.leaseId(), each.action(), each.delay(), ""))
                     .toList();
-            return context.settle(topic, queue, fitting).whenComplete((states, failure) -> claim.close());
+            return submitter.settle(topic, queue, fitting).whenComplete((states, failure) -> claim.close());
         } catch (RuntimeException e) {
             claim.close();
             throw e;
