@@ -19,6 +19,7 @@ tags:
   - name: messages
   - name: groups
   - name: queues
+  - name: schedules
   - name: overview
   - name: node
   - name: cluster
@@ -570,6 +571,148 @@ paths:
         '404': { $ref: '#/components/responses/NotFound' }
         '409': { $ref: '#/components/responses/Conflict' }
         '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/schedules:
+    get:
+      operationId: listSchedules
+      tags: [schedules]
+      summary: List repeating schedules, sorted by topic and name
+      parameters:
+        - name: topic
+          in: query
+          description: Defaults to all topics
+          schema: { type: string }
+        - $ref: '#/components/parameters/prefix'
+        - $ref: '#/components/parameters/pageSize'
+        - $ref: '#/components/parameters/pageToken'
+      responses:
+        '200':
+          description: One page
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ScheduleList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/schedules/{topic}/{name}:
+    put:
+      operationId: declareSchedule
+      tags: [schedules]
+      summary: Create a schedule, or replace its definition; an unchanged declaration changes nothing
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/scheduleName'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/DeclareSchedule' }
+      responses:
+        '200':
+          description: The schedule already existed
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DeclaredSchedule' }
+        '201':
+          description: The schedule was created
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DeclaredSchedule' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+    get:
+      operationId: describeSchedule
+      tags: [schedules]
+      summary: Describe a schedule; its owner and consumers of the topic also get its message
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/scheduleName'
+        - $ref: '#/components/parameters/encoding'
+      responses:
+        '200':
+          description: The schedule
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Schedule' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+    delete:
+      operationId: deleteSchedule
+      tags: [schedules]
+      summary: Delete a schedule
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/scheduleName'
+      responses:
+        '204':
+          description: The schedule was deleted
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/schedules/{topic}/{name}/pause:
+    post:
+      operationId: pauseSchedule
+      tags: [schedules]
+      summary: Stop a schedule until it is resumed
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/scheduleName'
+      responses:
+        '200':
+          description: The paused schedule
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Schedule' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/schedules/{topic}/{name}/resume:
+    post:
+      operationId: resumeSchedule
+      tags: [schedules]
+      summary: Continue a paused schedule with its next occurrence
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/scheduleName'
+      responses:
+        '200':
+          description: The resumed schedule
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Schedule' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/schedules/{topic}/{name}/run:
+    post:
+      operationId: runSchedule
+      tags: [schedules]
+      summary: Publish a schedule's message once now; a repeated request publishes again
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/scheduleName'
+      responses:
+        '200':
+          description: The message was stored
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Acknowledged' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
@@ -2122,6 +2265,12 @@ components:
       in: path
       required: true
       description: The topic name
+      schema: { type: string }
+    scheduleName:
+      name: name
+      in: path
+      required: true
+      description: The schedule's name, which is unique within its topic
       schema: { type: string }
     partOfName:
       name: search

@@ -41,6 +41,7 @@ import io.mq.grpc.service.LongLivedCalls;
 import io.mq.grpc.service.MessageQueueService;
 import io.mq.grpc.service.QueueCalls;
 import io.mq.grpc.service.RefusalInterceptor;
+import io.mq.grpc.service.RepeatingCalls;
 import io.mq.grpc.service.TransactionCalls;
 import io.mq.grpc.service.UnaryResponder;
 import io.mq.grpc.service.Warnings;
@@ -167,8 +168,8 @@ public final class GrpcServer implements Closeable {
             ServerServiceDefinition basic =
                     transactions.in(new ConnectionCalls(broker.connections(), auth, responses, longLived)
                             .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService()));
-            ServerServiceDefinition queue =
-                    RequestParsing.of(new Warnings(auth).in(batches.in(new QueueCalls(auth, responses).in(basic))));
+            ServerServiceDefinition queue = RequestParsing.of(new Warnings(auth)
+                    .in(batches.in(new QueueCalls(auth, responses).in(new RepeatingCalls(auth, responses).in(basic)))));
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))
                     .addServices(localServices(admin, health, longLived))

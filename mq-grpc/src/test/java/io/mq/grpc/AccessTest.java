@@ -52,6 +52,7 @@ import io.mq.proto.CreateTokenRequest;
 import io.mq.proto.CreateTopicRequest;
 import io.mq.proto.CreateUserRequest;
 import io.mq.proto.DecideTransactionRequest;
+import io.mq.proto.DeclareScheduleRequest;
 import io.mq.proto.DeleteAccessRuleRequest;
 import io.mq.proto.DeleteConsumerGroupRequest;
 import io.mq.proto.DeleteQuotaRequest;
@@ -79,6 +80,7 @@ import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
 import io.mq.proto.ListQuotasRequest;
 import io.mq.proto.ListScheduledRequest;
+import io.mq.proto.ListSchedulesRequest;
 import io.mq.proto.ListTokensRequest;
 import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.ListTransactionsRequest;
@@ -104,6 +106,7 @@ import io.mq.proto.ReleaseClaimRequest;
 import io.mq.proto.RemoveNodeRequest;
 import io.mq.proto.ResumeConsumerGroupRequest;
 import io.mq.proto.ResumeNodeRequest;
+import io.mq.proto.ScheduleName;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SetQuotaRequest;
 import io.mq.proto.SettleRequest;
@@ -245,6 +248,12 @@ class AccessTest {
                         AlterConsumerGroupRequest.newBuilder()
                                 .setConsumerGroup("q")
                                 .build(),
+                        DeclareScheduleRequest.newBuilder()
+                                .setTopic(ORDERS)
+                                .setName("s")
+                                .setCron("@yearly")
+                                .build(),
+                        ListSchedulesRequest.newBuilder().setTopic(ORDERS).build(),
                         ListScheduledRequest.newBuilder().setTopic(ORDERS).build(),
                         CancelMatchingScheduledRequest.newBuilder()
                                 .setTopic(ORDERS)
@@ -321,6 +330,11 @@ class AccessTest {
                         .setConsumerGroup("q")
                         .build());
         requests.put("SkipMessages", requests.get("FreeMessages"));
+        for (String verb : List.of("Describe", "Pause", "Resume", "Run", "Delete")) {
+            requests.put(
+                    verb + "Schedule",
+                    ScheduleName.newBuilder().setTopic(ORDERS).setName("s").build());
+        }
         requests.put("Join", requests.get("Consume"));
         return requests;
     }

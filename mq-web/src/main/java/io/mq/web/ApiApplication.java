@@ -16,6 +16,7 @@ import io.mq.web.resource.NodeResource;
 import io.mq.web.resource.OverviewResource;
 import io.mq.web.resource.PublishResource;
 import io.mq.web.resource.QueueResource;
+import io.mq.web.resource.RepeatingResource;
 import io.mq.web.resource.ScheduleResource;
 import io.mq.web.resource.SearchResource;
 import io.mq.web.resource.SnapshotsResource;
@@ -43,6 +44,7 @@ public class ApiApplication extends Application {
                 PublishResource.class,
                 FetchResource.class,
                 ScheduleResource.class,
+                RepeatingResource.class,
                 SearchResource.class,
                 TailResource.class,
                 OverviewResource.class,

@@ -25,6 +25,7 @@ public final class AccessMatrix {
     private static final Set<String> FOR_EVERY_USER = Set.of(
             "GET /api/v1/topics",
             "GET /api/v1/groups",
+            "GET /api/v1/schedules",
             "GET /api/v1/overview",
             "GET /api/v1/history",
             "GET /api/v1/events",
@@ -53,6 +54,7 @@ public final class AccessMatrix {
             Map.entry("PATCH /api/v1/topics/{topic}", "{}"),
             Map.entry("POST /api/v1/topics/{topic}/messages", "{'payload': ''}"),
             Map.entry("POST /api/v1/topics/{topic}/messages/batch", "{'payload': ''}"),
+            Map.entry("PUT /api/v1/schedules/{topic}/{name}", "{'cron': '@yearly'}"),
             Map.entry("PUT /api/v1/groups/{group}/offsets", "{'topic': 'orders', 'offset': 0}"),
             Map.entry("POST /api/v1/groups/{group}/pause", "{'duration': '1s'}"),
             Map.entry("POST /api/v1/groups/{group}/seek", "{'topic': 'orders', 'offset': 0}"),

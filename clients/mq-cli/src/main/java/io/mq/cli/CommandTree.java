@@ -13,6 +13,7 @@ import io.mq.cli.command.GroupCommand;
 import io.mq.cli.command.MessageCommand;
 import io.mq.cli.command.OptionValues;
 import io.mq.cli.command.PublishCommand;
+import io.mq.cli.command.ScheduleCommand;
 import io.mq.cli.command.ScheduledCommand;
 import io.mq.cli.command.SnapshotCommand;
 import io.mq.cli.command.StatusCommand;
@@ -44,6 +45,7 @@ final class CommandTree {
             TopicCommand.class,
             MessageCommand.class,
             ScheduledCommand.class,
+            ScheduleCommand.class,
             GroupCommand.class,
             DeadLettersCommand.class,
             ConnectionCommand.class,

@@ -105,6 +105,19 @@ class BackupCommandTest extends WithRecordingNode {
     }
 
     @Test
+    void saveSaysThatSchedulesAreLeftOut() throws IOException {
+        answers = uri -> ANSWERS.getOrDefault(uri, "{\"schedules\": [{}]}");
+        Server grpc = startGrpc();
+        try {
+            assertThat(mq.run("backup save t file --skip-damaged --grpc 127.0.0.1:" + grpc.getPort())
+                            .errors())
+                    .contains("Not saved: repeating schedules");
+        } finally {
+            grpc.shutdownNow();
+        }
+    }
+
+    @Test
     void corruptOffsetsAreReportedAndCanBeSkipped() throws IOException {
         Server grpc = startGrpc();
         try {

@@ -39,6 +39,13 @@ class OperationCoverageTest {
             message cancel: CANCEL_SCHEDULED
             scheduled list: LIST_SCHEDULED
             scheduled cancel: CANCEL_MATCHING_SCHEDULED
+            schedule list: LIST_SCHEDULES
+            schedule declare: DECLARE_SCHEDULE
+            schedule describe: DESCRIBE_SCHEDULE
+            schedule delete: DELETE_SCHEDULE
+            schedule pause: PAUSE_SCHEDULE
+            schedule resume: RESUME_SCHEDULE
+            schedule run: RUN_SCHEDULE
             group list: LIST_GROUPS
             group describe: DESCRIBE_GROUP
             group alter: ALTER_GROUP

@@ -254,6 +254,11 @@ public final class Admin {
         return new QueueAdmin(connection, topic, group);
     }
 
+    /** Returns a {@link ScheduleAdmin} for repeating schedules. */
+    public ScheduleAdmin schedules() {
+        return new ScheduleAdmin(connection);
+    }
+
     /** Returns a {@link TransactionAdmin} for the XA transactions that are in doubt. */
     public TransactionAdmin transactions() {
         return new TransactionAdmin(connection);

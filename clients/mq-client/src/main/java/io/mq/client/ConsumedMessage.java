@@ -53,6 +53,11 @@ public final class ConsumedMessage {
         return batch.timestamp();
     }
 
+    /** Returns when this message was due, if a repeating schedule published it. Redeliveries have the same time. */
+    public Optional<Instant> dueAt() {
+        return ScheduleInfo.dueAt(this::header);
+    }
+
     /** Returns the time that the producer gave the message, if it gave one. */
     public Optional<Instant> createTime() {
         OptionalLong millis = record().createTimeMillis();

@@ -72,6 +72,11 @@ public sealed class MessageContent permits LeasedMessage {
         return key.map(ByteString::asReadOnlyByteBuffer);
     }
 
+    /** Returns when this message was due, if a repeating schedule published it. Redeliveries have the same time. */
+    public Optional<Instant> dueAt() {
+        return ScheduleInfo.dueAt(this::header);
+    }
+
     /** Returns the time that the producer gave the message, if it gave one. */
     public Optional<Instant> createTime() {
         return createTimeMillis < 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(createTimeMillis));

@@ -73,7 +73,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
 /**
- * Implements the gRPC service for applications, except for the calls in {@link BatchCalls} and {@link QueueCalls}.
+ * Implements the gRPC service for applications, except for the calls in this package's {@code …Calls} classes.
  * Handlers run on the event loops and never block. Queries that scan many topics or groups run on a separate thread.
  */
 public final class MessageQueueService extends MessageQueueServiceImplBase {

@@ -147,6 +147,18 @@ class OpenApiIT {
         call(204, "DELETE", topic + "/scheduled/" + member("scheduleId", scheduled));
     }
 
+    private void callSchedules() throws IOException, InterruptedException {
+        String schedule = "/api/v1/schedules/t/s";
+        call(201, "PUT", schedule, JSON, "{\"cron\":\"@yearly\",\"timeZone\":\"Asia/Tokyo\"}");
+        call(200, "PUT", schedule, JSON, "{\"every\":\"1d\",\"missed\":\"none\",\"payload\":\"SGk=\"}");
+        call(200, "GET", "/api/v1/schedules?topic=t");
+        call(200, "GET", schedule + "?encoding=utf8");
+        call(200, "POST", schedule + "/pause");
+        call(200, "POST", schedule + "/resume");
+        call(200, "POST", schedule + "/run");
+        call(204, "DELETE", schedule);
+    }
+
     private static void assertNoErrors(String target, ValidationReport report) {
         assertThat(report.getMessages().stream().filter(message -> message.getLevel() == Level.ERROR))
                 .as(target)
@@ -212,6 +224,7 @@ class OpenApiIT {
         call(200, "GET", g);
         call(204, "DELETE", g);
         callQueues(t);
+        callSchedules();
         call(200, "GET", "/api/v1/node");
         assertThat(member("grpc", call(200, "GET", "/api/v1/endpoints", "", "")))
                 .matches(".+:[1-9]\\d+");

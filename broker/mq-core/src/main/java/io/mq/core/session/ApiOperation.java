@@ -55,6 +55,15 @@ public enum ApiOperation {
             rpc(MESSAGES, "CancelMatchingScheduled", BY_SESSION),
             rest(MESSAGES, "POST topics/{topic}/scheduled/cancel")),
 
+    // Repeating schedules
+    LIST_SCHEDULES(rpc(CATALOG, "ListSchedules", BY_SESSION), rest(CATALOG, "GET schedules")),
+    DECLARE_SCHEDULE(rpc(CATALOG, "DeclareSchedule", BY_SESSION), rest(CATALOG, "PUT schedules/{topic}/{name}")),
+    DESCRIBE_SCHEDULE(rpc(CATALOG, "DescribeSchedule", BY_SESSION), rest(CATALOG, "GET schedules/{topic}/{name}")),
+    DELETE_SCHEDULE(rpc(CATALOG, "DeleteSchedule", BY_SESSION), rest(CATALOG, "DELETE schedules/{topic}/{name}")),
+    PAUSE_SCHEDULE(rpc(CATALOG, "PauseSchedule", BY_SESSION), rest(CATALOG, "POST schedules/{topic}/{name}/pause")),
+    RESUME_SCHEDULE(rpc(CATALOG, "ResumeSchedule", BY_SESSION), rest(CATALOG, "POST schedules/{topic}/{name}/resume")),
+    RUN_SCHEDULE(rpc(CATALOG, "RunSchedule", BY_SESSION), rest(CATALOG, "POST schedules/{topic}/{name}/run")),
+
     // Consumer groups
     LIST_GROUPS(rpc(CATALOG, "ListConsumerGroups", BY_SESSION), rest(CATALOG, "GET groups")),
     DESCRIBE_GROUP(rpc(GROUP, "DescribeConsumerGroup", BY_SESSION), rest(GROUP, "GET groups/{group}")),

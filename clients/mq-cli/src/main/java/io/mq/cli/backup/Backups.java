@@ -34,6 +34,11 @@ public final class Backups {
         // in the meantime.
         List<Json> groups = SavedGroups.describe(rest, name);
         Json topic = rest.get(Route.of("topics", name));
+        // A node of an earlier release responds with 404.
+        boolean hasSchedules = rest.find(
+                        Route.of("schedules").with("topic", name).with("pageSize", 1))
+                .filter(page -> !page.objects("schedules").isEmpty())
+                .isPresent();
         Json head = Json.of("topic", name)
                 .with("partitions", topic.objects("partitions").size())
                 .with("savedAt", Instant.now().truncatedTo(ChronoUnit.SECONDS))
@@ -53,6 +58,9 @@ public final class Backups {
         reportNotSaved(skipsDamaged ? gone + ", or damaged" : gone, messages.missing(), "message");
         reportNotSaved("not due yet", topic.number("scheduled"), "message");
         reportNotSaved("stored in topic '%s.dlq'".formatted(name), SavedGroups.dead(groups, name), "dead letter");
+        if (hasSchedules) {
+            shell.printStatus("Not saved: repeating schedules; 'mq schedule list %s' shows them".formatted(name));
+        }
         return messages.saved();
     }
 

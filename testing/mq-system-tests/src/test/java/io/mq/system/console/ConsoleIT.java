@@ -183,6 +183,11 @@ class ConsoleIT {
     }
 
     @Test
+    void repeatingSchedulesAreCreatedPausedRunAndDeleted() throws IOException {
+        ScheduleConsoleChecks.manageRepeating(browser, api);
+    }
+
+    @Test
     void traceIdIsShownForMessagesAndDeadLetters() throws IOException {
         String trace = "0af7651916cd43dd8448eb211c80319c";
         api.createTopic("traced");

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 
-/** The console tests for scheduled messages. {@link ConsoleIT} calls them on its node. */
+/** The console tests for scheduled messages and repeating schedules. {@link ConsoleIT} calls them on its node. */
 final class ScheduleConsoleChecks {
 
     private ScheduleConsoleChecks() {}
@@ -39,5 +39,25 @@ final class ScheduleConsoleChecks {
                 .confirm("Cancel message")
                 .sees("1 message found")
                 .seesNo("spring sale");
+    }
+
+    static void manageRepeating(Browser browser, Api api) throws IOException {
+        api.createTopic("reports");
+        api.call("PUT", "schedules/reports/refresh", Map.of("every", "2h"));
+
+        browser.open("schedules").sees("Every 2h").press("New schedule");
+        browser.fill("Topic", "reports")
+                .fill("Name", "refresh")
+                .fill("Cron expression", "30 2 * * *")
+                .fill("Time zone", "Europe/Berlin");
+        browser.press("Create").sees("already has a schedule").check("new-schedule");
+        browser.fill("Name", "nightly").confirm("Create").sees("30 2 * * *", "Europe/Berlin");
+        browser.press("Pause refresh").sees("Resume").checkOnEachScreen("schedules");
+        browser.use(ScreenProfile.WIDE_LIGHT).press("Resume refresh").sees("Resumed refresh");
+        browser.press("Run now: nightly").confirm("Run now").sees("Published to reports");
+        browser.press("Delete nightly")
+                .fill("Type nightly to confirm", "nightly")
+                .confirm("Delete")
+                .seesNo("Europe/Berlin");
     }
 }

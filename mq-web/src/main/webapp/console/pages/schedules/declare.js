@@ -1,0 +1,46 @@
+import { useState } from 'preact/hooks';
+import { api, path } from '../../api/client.js';
+import { FormDialog } from '../../ui/dialog.js';
+import { Field } from '../../ui/form.js';
+import { html } from '../../ui/html.js';
+import { contentOf, draftOf, Editor } from '../messages/editor.js';
+
+const KINDS = [['cron', 'By a cron expression'], ['every', 'At an interval']];
+const MISSED = [['one', 'Publish one missed occurrence'], ['none', 'Publish none']];
+
+/** @param {{topic?: string}} properties */
+export function Declare({ topic: initialTopic }) {
+  const [draft, setDraft] = useState(() => draftOf());
+  const [kind, setKind] = useState('cron');
+  /** @param {Record<string, string>} values */
+  async function declare({ topic, name, ...options }) {
+    const target = path`schedules/${topic.trim()}/${name.trim()}`;
+    // A declaration would replace the existing schedule without a warning.
+    if (await api.get(target).catch(problem => (problem.status === 404 ? null : Promise.reject(problem)))) {
+      throw new Error('the topic already has a schedule with this name; choose another name, or delete that schedule');
+    }
+    await api.put(target, { ...contentOf(draft), ...options });
+    return `Created schedule ${name}`;
+  }
+  return html`
+    <${FormDialog} title="New schedule" submit="Create" action=${declare}>
+      <div class="fields">
+        <${Field} name="topic" label="Topic" initial=${initialTopic} required />
+        <${Field} name="name" label="Name" required />
+        <${Field} label="Repeat" options=${KINDS} onValue=${setKind} />
+        <${Field} name="missed" label="After downtime" options=${MISSED} />
+        ${kind === 'every' && html`<${Field} name="every" label="Interval" hint="Such as 30s or 2h." required />`}
+        ${kind === 'cron' && html`
+          <${Field} name="cron" label="Cron expression" hint="Such as 30 2 * * MON-FRI." required />
+          <${Field} name="timeZone" label="Time zone" initial=${Intl.DateTimeFormat().resolvedOptions().timeZone} />`}
+      </div>
+      <${Editor} draft=${draft} onChange=${setDraft} />
+      <details>
+        <summary>Key, time to live</summary>
+        <div class="fields">
+          <${Field} name="key" label="Key" hint="In the payload's encoding." />
+          <${Field} name="ttl" label="Time to live" hint="Such as 5m or 7d." />
+        </div>
+      </details>
+    <//>`;
+}
