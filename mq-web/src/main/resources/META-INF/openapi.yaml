@@ -2286,7 +2286,7 @@ components:
       name: cause
       in: query
       description: "Only messages with this failure cause"
-      schema: { type: string, enum: [rejected, attempts_exhausted, lease_expired] }
+      schema: { type: string, enum: [rejected, attempts_exhausted, lease_expired, time_limit] }
     reason:
       name: reason
       in: query

@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * @param since the time at which the message was dead-lettered or parked
  * @param behindOffset the offset of the earlier message with the same key that blocks this message
  * @param cause why the message failed permanently: {@code rejected}, {@code attempts_exhausted} or
- *     {@code lease_expired}
+ *     {@code lease_expired}, or {@code time_limit} if the group has one
  * @param reason the failure reason that the consumer gave
  * @param deadLetter the location of the message's dead letter in {@code <topic>.dlq}
  */
