@@ -126,6 +126,14 @@ groups:
 
   - name: mq-snapshots
     rules:
+      - alert: MqScheduleFailing
+        expr: max by (job) (mq_schedules{state="failing"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} schedules of {{ $labels.job }} cannot publish"
+          description: Run mq schedule list, which shows each cause.
+
       - alert: MqSnapshotTooOld
         expr: >-
           time() - max by (job) (mq_snapshot_last_success_timestamp_seconds > 0)
