@@ -133,8 +133,11 @@ public final class Lease {
 
     private boolean isRefused;
 
-    /** Whether the server has confirmed the settlement, after which the lease cannot be lost. */
-    volatile boolean isSettled;
+    /**
+     * Whether the server has confirmed the settlement, after which the lease cannot be lost. The report of that
+     * settlement publishes it to the application's threads.
+     */
+    boolean isSettled;
 
     Lease(WorkerSession session, io.mq.proto.Message leased, Timestamp timestamp, long number, Response response) {
         this.session = session;

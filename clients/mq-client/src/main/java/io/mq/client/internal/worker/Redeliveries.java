@@ -36,8 +36,13 @@ final class Redeliveries {
     void match(List<Lease> arrived) {
         Map<MessagePlace, Lease> candidates = new HashMap<>();
         LongSummaryStatistics offsets = new LongSummaryStatistics();
+        int partition = -1;
+        long[] highest = null;
         for (Lease lease : arrived) {
-            long[] highest = highestOffsets.computeIfAbsent(lease.message.partition(), partition -> new long[] {-1});
+            if (lease.message.partition() != partition) {
+                partition = lease.message.partition();
+                highest = highestOffsets.computeIfAbsent(partition, unseen -> new long[] {-1});
+            }
             if (lease.message.offset() > highest[0]) {
                 highest[0] = lease.message.offset();
             } else {
