@@ -126,14 +126,6 @@ groups:
 
   - name: mq-snapshots
     rules:
-      - alert: MqScheduleFailing
-        expr: max by (job) (mq_schedules{state="failing"}) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $value }} schedules of {{ $labels.job }} cannot publish"
-          description: Run mq schedule list, which shows each cause.
-
       - alert: MqSnapshotTooOld
         expr: >-
           time() - max by (job) (mq_snapshot_last_success_timestamp_seconds > 0)
@@ -218,6 +210,14 @@ groups:
         annotations:
           summary: "{{ $value }} transactions are in doubt"
           description: Their messages are held. Run mq transaction list, and start the transaction manager that prepared them.
+
+      - alert: MqScheduleFailing
+        expr: max by (job) (mq_schedules{state="failing"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} schedules of {{ $labels.job }} cannot publish"
+          description: Run mq schedule list, which shows each cause.
 
       - alert: MqDeadLetters
         expr: max by (job, group, topic, state) (mq_queue_messages{state=~"dead|parked"}) > 0

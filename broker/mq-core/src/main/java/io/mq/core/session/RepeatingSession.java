@@ -1,8 +1,10 @@
 package io.mq.core.session;
 
+import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.broker.Broker;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.broker.schedule.Declared;
 import io.mq.core.broker.schedule.ScheduleDescription;
@@ -19,11 +21,13 @@ public final class RepeatingSession {
 
     private final Session session;
     private final Schedules schedules;
+    private final AccessPolicy policy;
     private final Authorizer authorizer;
 
-    RepeatingSession(Session session, Schedules schedules) {
+    RepeatingSession(Session session, Broker broker) {
         this.session = session;
-        this.schedules = schedules;
+        this.schedules = broker.schedules();
+        this.policy = broker.accessEntries().policy();
         this.authorizer = session.authorizer();
     }
 
@@ -33,7 +37,7 @@ public final class RepeatingSession {
                 "declare",
                 request.topic(),
                 request.name(),
-                () -> schedules.declare(request, ScheduleOwners.of(authorizer)));
+                () -> schedules.declare(request, ScheduleOwners.of(authorizer, policy)));
     }
 
     /** The result has the message if the caller may consume the topic, or is the owner and may publish to it. */

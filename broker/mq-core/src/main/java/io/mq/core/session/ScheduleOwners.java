@@ -1,6 +1,7 @@
 package io.mq.core.session;
 
 import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.AccessToken;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Quota;
@@ -23,6 +24,9 @@ final class ScheduleOwners implements OwnerAccess {
 
     private static final Instant NEVER = Instant.ofEpochMilli(Long.MAX_VALUE);
 
+    /** The label of the token for which the console exchanges a password. */
+    private static final String CONSOLE_LABEL = "console";
+
     private final SignIn mode;
     private final AccessPolicy policy;
     private final Accounts accounts;
@@ -35,15 +39,27 @@ final class ScheduleOwners implements OwnerAccess {
         this.clock = clock;
     }
 
-    /** Passwords, JWTs and certificates are replaced routinely, so a schedule outlives them. It ends with an API token. */
-    static ScheduleOwner of(Authorizer authorizer) {
+    /** A schedule ends with an API token. It outlives console sessions, passwords, JWTs and certificates. */
+    static ScheduleOwner of(Authorizer authorizer, AccessPolicy policy) {
         Identity identity = authorizer.identity();
         if (identity instanceof Identity.Named named) {
             identity = new Identity.Named(named.name(), named.roles(), NEVER);
         } else if (identity instanceof Identity.Certified certified) {
             identity = new Identity.Certified(certified.name(), NEVER);
+        } else if (identity instanceof Identity.Token token
+                && policy.token(token.id())
+                        .filter(ScheduleOwners::isConsoleSession)
+                        .isPresent()) {
+            identity = new Identity.Known(authorizer.caller().name());
         }
         return new ScheduleOwner(authorizer.caller().name(), ForwardedCaller.encode(identity, ""));
+    }
+
+    /** A restricted token must stay the owner, whatever its label, or its restrictions would be lost. */
+    private static boolean isConsoleSession(AccessToken token) {
+        return token.label().equals(CONSOLE_LABEL)
+                && token.limits().isEmpty()
+                && token.providerRoles().isEmpty();
     }
 
     @Override

@@ -243,7 +243,7 @@ public final class Session {
     }
 
     public RepeatingSession repeating() {
-        return new RepeatingSession(this, broker.schedules());
+        return new RepeatingSession(this, broker);
     }
 
     /** Returns a view for one request of a Kafka client. */

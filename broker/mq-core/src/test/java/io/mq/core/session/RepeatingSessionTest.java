@@ -247,6 +247,18 @@ class RepeatingSessionTest extends SessionFixture {
     }
 
     @Test
+    void scheduleOutlivesTheConsoleSessionThatCreatedIt() {
+        AccessToken token = AccessToken.of("mq_web", "admin", "console", now, Optional.empty(), List.of());
+        put(token.toEntry());
+        declare(forwarded(Identity.ofToken(token)), "s");
+
+        fixture.broker().accessEntries().delete(token.toEntry().key()).join();
+        setClock(60);
+
+        awaitDue("s", 60);
+    }
+
+    @Test
     void occurrencesWaitForTheOwnersQuota() {
         put(new Quota(Subject.user("ann"), Map.of(QuotaLimit.PUBLISH_MESSAGES, 1L)).toEntry());
         allow("ann", "publish topic:news");
