@@ -329,9 +329,9 @@ public final class Broker implements Closeable {
     }
 
     private void closeInOrder() throws IOException {
+        drain();
         services.snapshots().stop();
         storage.tiering().close();
-        drain();
         node.threads().stopMaintenance();
         services.compaction().close();
         for (Shard shard : shards.all()) {

@@ -28,6 +28,7 @@ import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.producer.AdoptProducerCommand;
 import io.mq.core.command.producer.ExpireProducersCommand;
 import io.mq.core.command.producer.OpenProducerCommand;
+import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.store.AddTieredSegmentCommand;
@@ -40,6 +41,7 @@ import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.command.topic.PutTopicCommand;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Placement;
 import io.mq.core.message.QueueId;
@@ -49,6 +51,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
 import io.mq.core.message.TopicSetting;
+import io.mq.core.message.Unpacker;
 import io.mq.core.state.QueueCommandMix;
 import io.mq.core.state.TransactionCommandMix;
 import java.nio.ByteBuffer;
@@ -164,6 +167,24 @@ class CommandCodecTest {
     @MethodSource("commands")
     void commandRoundTrips(Command<?> command) {
         assertThat(CommandCodec.decode(encoded(command))).isEqualTo(command);
+    }
+
+    @Test
+    void deadlineAndOutageOfALeaseCommandAreStoredAndNeedLevel10() {
+        for (CommandType type : List.of(CommandType.LEASE, CommandType.LEASE_CHOSEN)) {
+            LeaseCommand plain = (LeaseCommand) CommandSamples.of(type);
+            var limited = new LeaseCommand.LeaseDemand(new LeaseCommand.Lease(1, 2, "w", 3, 4), 1, 1, 0, true, true)
+                    .of(plain.demands().get(0).choices());
+            for (LeaseCommand command : List.of(
+                    new LeaseCommand(plain.queue(), 5, plain.retries(), plain.admission(), List.of(limited)),
+                    new LeaseCommand(plain.queue(), 5, plain.retries(), plain.admission(), plain.demands(), 4))) {
+                Unpacker in = new Unpacker(Packer.pack(command::pack));
+
+                assertThat(type == CommandType.LEASE ? LeaseCommand.unpack(in) : LeaseCommand.unpackWithChoices(in))
+                        .isEqualTo(command);
+                assertThat(command.requiredLevel()).isEqualTo(FeatureLevels.RELEASE_0_6);
+            }
+        }
     }
 
     @Test

@@ -104,6 +104,18 @@ class LeasesTest extends QueueFixture {
     }
 
     @Test
+    void slowShutdownEndsNoLease() {
+        receive(1);
+        fixture.broker().drain();
+
+        pass(60);
+        queues().maintenance().step();
+        await().until(queues().maintenance()::isIdle);
+
+        assertThat(statistics().count(DeliveryState.LEASED)).isOne();
+    }
+
+    @Test
     void graceBeginsWhenClientsCanConnect() {
         receive(1);
         AtomicBoolean areOpen = new AtomicBoolean();

@@ -18,8 +18,9 @@ import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Tracks when workers were last unable to renew through no fault of their own: this node was starting or paused, or a
- * shard had no leader or could not commit. Lease commands carry that time, and {@link LeaseTimes} extends the leases.
+ * Tracks when workers were last unable to renew through no fault of their own: this node was starting, stopping or
+ * paused, or a shard had no leader or could not commit. Lease commands carry that time, and {@link LeaseTimes}
+ * extends the leases.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -40,8 +41,8 @@ public final class Outages {
     private final LongSupplier nanoClock;
     private long tickNanos;
 
-    /** Null unless the node is waiting for its listeners. */
-    private BooleanSupplier hasStarted;
+    /** Null while clients can connect. */
+    private BooleanSupplier awaitedListeners;
 
     private static final class ShardState {
         long resumedAt;
@@ -68,17 +69,22 @@ public final class Outages {
     /** Makes the outage of the node's start last until clients can connect. */
     public synchronized void awaitListeners(BooleanSupplier areOpen) {
         long startNanos = nanoClock.getAsLong();
-        hasStarted = () -> areOpen.getAsBoolean() || nanoClock.getAsLong() - startNanos > START_NANOS_MAX;
+        awaitedListeners = () -> areOpen.getAsBoolean() || nanoClock.getAsLong() - startNanos > START_NANOS_MAX;
+    }
+
+    /** Begins the outage of a shutdown, which may take longer than a lease. */
+    public synchronized void listenersClosed() {
+        awaitedListeners = () -> false;
     }
 
     /** Must be called several times a second. */
     public synchronized void tick() {
         long nowNanos = nanoClock.getAsLong();
-        if (hasStarted != null || nowNanos - tickNanos > STALL_NANOS) {
+        if (awaitedListeners != null || nowNanos - tickNanos > STALL_NANOS) {
             interruptedAll();
         }
-        if (hasStarted != null && hasStarted.getAsBoolean()) {
-            hasStarted = null;
+        if (awaitedListeners != null && awaitedListeners.getAsBoolean()) {
+            awaitedListeners = null;
         }
         tickNanos = nowNanos;
     }
@@ -118,7 +124,7 @@ public final class Outages {
 
     private synchronized boolean isStalled(int shard) {
         ShardState state = shards.get(shard);
-        return hasStarted != null
+        return awaitedListeners != null
                 || (state.pendingCommands > 0 && nanoClock.getAsLong() - state.progressNanos > STALL_NANOS);
     }
 

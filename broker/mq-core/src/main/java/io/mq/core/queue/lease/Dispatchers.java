@@ -203,6 +203,7 @@ public final class Dispatchers {
     /** Ends all members and rejects new ones. */
     public synchronized void endAll(BrokerException reason) {
         closeReason = reason;
+        context.host().outages().listenersClosed();
         all().forEach(served -> served.dispatcher.end(member -> true, reason));
     }
 
