@@ -7,6 +7,7 @@ import type { ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, Top
 import { Outgoing } from './outgoing';
 import * as pb from './proto';
 import { Publisher } from './publisher';
+import { type Schedule, type ScheduleOptions, Schedules } from './schedules';
 import { groupSettings, topicRequest } from './settings';
 import { Worker } from './worker';
 
@@ -14,12 +15,14 @@ import { Worker } from './worker';
 export class Client {
   readonly #connection: Connection;
   readonly #publisher: Publisher;
+  readonly #schedules: Schedules;
   readonly #workers = new Set<Worker>();
   readonly #consumers = new Set<Consumer>();
 
   constructor(addresses: string | readonly string[] = 'localhost:50051', options: ClientOptions = {}) {
     const { bufferBytes = 16 * 1024 * 1024, ...connectionOptions } = checkOptions('options', options);
     this.#connection = new Connection(addresses, connectionOptions);
+    this.#schedules = new Schedules(this.#connection);
     this.#publisher = new Publisher(this.#connection, checkInteger('bufferBytes', bufferBytes, 1));
   }
 
@@ -101,6 +104,41 @@ export class Client {
   /** Ends a pause. Also succeeds if the group is not paused. */
   async resumeGroup(group: string): Promise<void> {
     await this.#connection.call(pb.service.ResumeConsumerGroup, { consumerGroup: checkName('group', group) });
+  }
+
+  /** Creates a repeating schedule, or replaces its definition. An unchanged declaration changes nothing. */
+  declareSchedule(topic: string, name: string, payload: Payload, options: ScheduleOptions): Promise<Schedule> {
+    return this.#schedules.declare(topic, name, payload, options);
+  }
+
+  /** Returns the schedules of one topic or of all topics, sorted by topic and name. */
+  listSchedules(topic?: string): Promise<Schedule[]> {
+    return this.#schedules.list(topic);
+  }
+
+  /** Returns a schedule with its message. */
+  describeSchedule(topic: string, name: string): Promise<Schedule> {
+    return this.#schedules.call('DescribeSchedule', topic, name);
+  }
+
+  /** Stops a schedule until it is resumed. Declaring it again does not resume it. */
+  pauseSchedule(topic: string, name: string): Promise<Schedule> {
+    return this.#schedules.call('PauseSchedule', topic, name);
+  }
+
+  /** Continues a paused schedule with its next occurrence. */
+  resumeSchedule(topic: string, name: string): Promise<Schedule> {
+    return this.#schedules.call('ResumeSchedule', topic, name);
+  }
+
+  /** Publishes a schedule's message once now. A call whose outcome is unknown is not repeated. */
+  runSchedule(topic: string, name: string): Promise<Published> {
+    return this.#schedules.run(topic, name);
+  }
+
+  /** Deletes a schedule, and returns whether it existed. The messages that it has published stay. */
+  deleteSchedule(topic: string, name: string): Promise<boolean> {
+    return this.#schedules.delete(topic, name);
   }
 
   /** Drains the workers, closes the consumers, flushes and disconnects. Rejects if `flush` would. */

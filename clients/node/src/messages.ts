@@ -45,6 +45,12 @@ export class Message<Data = unknown> {
     this.attempt = message.deliveryAttempt;
   }
 
+  /** When the message was due, if a repeating schedule published it. Redeliveries have the same time. */
+  get dueAt(): Date | undefined {
+    const millis = this.headers['mq.schedule.due'] ?? '';
+    return /^\d{1,14}$/.test(millis) ? new Date(Number(millis)) : undefined;
+  }
+
   text(): string {
     return this.payload.toString();
   }

@@ -23,6 +23,7 @@ export type { PublishRequest } from '../target/mq/PublishRequest';
 export type { PublishStreamReady__Output as PublishStreamReady } from '../target/mq/PublishStreamReady';
 export type { ReceiveResponse__Output as Leased } from '../target/mq/ReceiveResponse';
 export type { RecordBatch } from '../target/mq/RecordBatch';
+export type { Schedule__Output as Schedule } from '../target/mq/Schedule';
 export type { SettleResult__Output as SettleResult } from '../target/mq/SettleResult';
 export type { Settlement } from '../target/mq/Settlement';
 export type { SubscribeRequest } from '../target/mq/SubscribeRequest';

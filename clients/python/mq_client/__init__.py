@@ -16,12 +16,14 @@ from ._errors import (
 from ._ids import JobStatus
 from ._messages import Job, Message, Published, Reject, Retry
 from ._options import ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, Tls, TopicSettings, WorkerOptions
+from ._schedules import Schedule, ScheduleOptions
 from ._version import VERSION as __version__
 from ._worker import AsyncWorker
 
 __all__ = [
     "AsyncClient", "AsyncConsumer", "AsyncWorker", "Client", "Consumer", "Worker",
     "Job", "JobStatus", "Message", "Published", "Reject", "Retry",
+    "Schedule", "ScheduleOptions",
     "ClientOptions", "ConsumerOptions", "GroupSettings", "PublishOptions", "Tls", "TopicSettings", "WorkerOptions",
     "AuthenticationError", "ConflictError", "InvalidArgumentError", "LimitError", "MqError", "NotFoundError",
     "PermissionDeniedError", "UnavailableError",

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any, Literal
 
-from . import _ids, _proto as pb
+from . import _ids, _proto as pb, _schedules
 from ._checks import check_name, check_options
 from ._connection import Connection
 from ._consumer import AsyncConsumer
@@ -18,6 +18,7 @@ from ._messages import Published
 from ._options import ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions
 from ._outgoing import Outgoing, Payload
 from ._publisher import Publisher
+from ._schedules import Schedule, ScheduleOptions
 from ._times import Seconds, duration
 from ._worker import AsyncWorker
 
@@ -117,6 +118,36 @@ class AsyncClient:
         """Ends a pause. Also succeeds if the group is not paused."""
         request = pb.ResumeConsumerGroupRequest(consumer_group=check_name("group", group))
         await self._connection.call("ResumeConsumerGroup", request, pb.ResumeConsumerGroupResponse)
+
+    async def declare_schedule(
+        self, topic: str, name: str, payload: Payload = b"", **options: Unpack[ScheduleOptions]
+    ) -> Schedule:
+        """Creates a repeating schedule, or replaces its definition. An unchanged declaration changes nothing."""
+        return await _schedules.declare(self._connection, topic, name, payload, options)
+
+    async def list_schedules(self, topic: str | None = None) -> list[Schedule]:
+        """Returns the schedules of one topic or of all topics, sorted by topic and name."""
+        return await _schedules.list_all(self._connection, topic)
+
+    async def describe_schedule(self, topic: str, name: str) -> Schedule:
+        """Returns a schedule with its message."""
+        return await _schedules.call(self._connection, "DescribeSchedule", topic, name)
+
+    async def pause_schedule(self, topic: str, name: str) -> Schedule:
+        """Stops a schedule until it is resumed. Declaring it again does not resume it."""
+        return await _schedules.call(self._connection, "PauseSchedule", topic, name)
+
+    async def resume_schedule(self, topic: str, name: str) -> Schedule:
+        """Continues a paused schedule with its next occurrence."""
+        return await _schedules.call(self._connection, "ResumeSchedule", topic, name)
+
+    async def run_schedule(self, topic: str, name: str) -> Published:
+        """Publishes a schedule's message once now. A call whose outcome is unknown is not repeated."""
+        return await _schedules.run(self._connection, topic, name)
+
+    async def delete_schedule(self, topic: str, name: str) -> bool:
+        """Deletes a schedule, and returns whether it existed. The messages that it has published stay."""
+        return await _schedules.delete(self._connection, topic, name)
 
     async def close(self) -> None:
         """Drains the workers, closes the consumers, flushes and disconnects. Raises what `flush` would."""

@@ -15,6 +15,7 @@ from ._loop_thread import LoopThread, shared_loop_thread
 from ._messages import Message, Published
 from ._options import ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions
 from ._outgoing import Outgoing, Payload
+from ._schedules import Schedule, ScheduleOptions
 from ._signals import stop_on_signal
 from ._times import Seconds
 from ._worker import AsyncWorker
@@ -93,6 +94,39 @@ class Client:
     def resume_group(self, group: str) -> None:
         """Ends a pause. Also succeeds if the group is not paused."""
         self._thread.wait(lambda: self._client.resume_group(group))
+
+    def declare_schedule(
+        self, topic: str, name: str, payload: Payload = b"", **options: Unpack[ScheduleOptions]
+    ) -> Schedule:
+        """Creates a repeating schedule, or replaces its definition. An unchanged declaration changes nothing.
+
+            mq.declare_schedule("reports", "nightly", {"kind": "sales"}, cron="30 2 * * *", time_zone="Europe/Berlin")
+        """
+        return self._thread.wait(lambda: self._client.declare_schedule(topic, name, payload, **options))
+
+    def list_schedules(self, topic: str | None = None) -> list[Schedule]:
+        """Returns the schedules of one topic or of all topics, sorted by topic and name."""
+        return self._thread.wait(lambda: self._client.list_schedules(topic))
+
+    def describe_schedule(self, topic: str, name: str) -> Schedule:
+        """Returns a schedule with its message."""
+        return self._thread.wait(lambda: self._client.describe_schedule(topic, name))
+
+    def pause_schedule(self, topic: str, name: str) -> Schedule:
+        """Stops a schedule until it is resumed. Declaring it again does not resume it."""
+        return self._thread.wait(lambda: self._client.pause_schedule(topic, name))
+
+    def resume_schedule(self, topic: str, name: str) -> Schedule:
+        """Continues a paused schedule with its next occurrence."""
+        return self._thread.wait(lambda: self._client.resume_schedule(topic, name))
+
+    def run_schedule(self, topic: str, name: str) -> Published:
+        """Publishes a schedule's message once now. A call whose outcome is unknown is not repeated."""
+        return self._thread.wait(lambda: self._client.run_schedule(topic, name))
+
+    def delete_schedule(self, topic: str, name: str) -> bool:
+        """Deletes a schedule, and returns whether it existed. The messages that it has published stay."""
+        return self._thread.wait(lambda: self._client.delete_schedule(topic, name))
 
     def close(self) -> None:
         """Drains the workers, closes the consumers, flushes and disconnects. Raises what `flush` would."""

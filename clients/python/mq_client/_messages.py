@@ -45,6 +45,13 @@ class Message:
         self.timestamp = datetime.fromtimestamp(to_seconds(message.timestamp), timezone.utc)
         self.attempt: int = message.delivery_attempt
 
+    @property
+    def due_at(self) -> datetime | None:
+        """When the message was due, if a repeating schedule published it. Redeliveries have the same time."""
+        millis = self.headers.get("mq.schedule.due", "")
+        is_time = millis.isdecimal() and len(millis) <= 14
+        return datetime.fromtimestamp(int(millis) / 1000, timezone.utc) if is_time else None
+
     def text(self) -> str:
         return self.payload.decode()
 

@@ -74,6 +74,13 @@ class Outgoing:
         )
 
 
+def to_record(payload: Payload, options: Mapping[str, Any]) -> pb.Record:
+    """Returns a message's content, for a request other than a publish."""
+    content = {name: options.get(name) for name in ("key", "headers", "ttl", "priority")}
+    record: pb.Record = pb.Records.FromString(Outgoing("", payload, **content).record).records[0]
+    return record
+
+
 def encode_batch(messages: Sequence[Outgoing]) -> pb.RecordBatch:
     records = b"".join([message.record for message in messages])
     return pb.RecordBatch(

@@ -11,6 +11,7 @@ import io.mq.client.Message;
 import io.mq.client.MqClient;
 import io.mq.client.Producer;
 import io.mq.client.ProducerConfig;
+import io.mq.embedded.EmbeddedBroker;
 import io.mq.proto.CreateTokenRequest;
 import io.mq.proto.CreateTokenResponse;
 import io.mq.proto.DeleteTokenRequest;
@@ -111,6 +112,15 @@ class ClientLibrariesIT {
         String variable = "MQ_OPTIONS=" + new ObjectMapper().writeValueAsString(node.clientOptions(Map.of()));
         run("env", variable, Library.PYTHON, "-m", "unittest", "--failfast", "test_gunicorn");
         run("env", variable, "node", "bundling.test.mjs");
+    }
+
+    @Test
+    void repeatingSchedulesAreManagedAndDeliverTheirDueTime() throws IOException {
+        try (EmbeddedBroker broker =
+                EmbeddedBroker.builder().setting("mq.kafka.addr", "").start()) {
+            run(Library.PYTHON, "-B", "schedules.py", broker.grpcAddress());
+            run("node", "schedules.mjs", broker.grpcAddress());
+        }
     }
 
     @Test
