@@ -6,7 +6,7 @@ import { html } from '../../ui/html.js';
 import { contentOf, draftOf, Editor } from '../messages/editor.js';
 
 const KINDS = [['cron', 'By a cron expression'], ['every', 'At an interval']];
-const MISSED = [['one', 'Publish one missed occurrence'], ['none', 'Publish none']];
+const MISSED = [['one', 'Publish the latest'], ['none', 'Publish none']];
 
 /** @param {{topic?: string}} properties */
 export function Declare({ topic: initialTopic }) {
@@ -28,7 +28,7 @@ export function Declare({ topic: initialTopic }) {
         <${Field} name="topic" label="Topic" initial=${initialTopic} required />
         <${Field} name="name" label="Name" required />
         <${Field} label="Repeat" options=${KINDS} onValue=${setKind} />
-        <${Field} name="missed" label="After downtime" options=${MISSED} />
+        <${Field} name="missed" label="Missed occurrences" options=${MISSED} />
         ${kind === 'every' && html`<${Field} name="every" label="Interval" hint="Such as 30s or 2h." required />`}
         ${kind === 'cron' && html`
           <${Field} name="cron" label="Cron expression" hint="Such as 30 2 * * MON-FRI." required />

@@ -195,7 +195,7 @@ class OpenApiIT {
                 "/api/v1/topics",
                 JSON,
                 "{\"name\":\"t\",\"partitions\":2,\"config\":{\"retention\":\"7d\"}}");
-        call(409, "POST", "/api/v1/topics", JSON, "{\"name\":\"t\"}");
+        call(409, "POST", "/api/v1/topics", JSON, "{\"name\":\"t\",\"partitions\":3}");
         call(200, "GET", "/api/v1/topics?prefix=t&pageSize=1");
         call(200, "GET", t);
         call(404, "GET", "/api/v1/topics/other");
