@@ -523,7 +523,9 @@ public final class SegmentLog {
         for (int i = 0; i < all.length; i++) {
             boolean isLast = i == all.length - 1;
             long next = isLast ? end : all[i + 1].baseOffset();
-            if (next > Math.max(start, tieredEnd) && all[i].size() > 0) {
+            // An empty file goes with the next segment. If it replaces the log's last records, none may ever follow.
+boolean isLostTail = next == end && next > all[i].baseOffset();
+if (next > Math.max(start, tieredEnd) && (all[i].size() > 0 || isLostTail)) {
                 pieces.add(new LocalPiece(this, all[i], next, all[i].size()));
             }
         }
