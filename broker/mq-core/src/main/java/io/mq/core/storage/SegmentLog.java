@@ -524,8 +524,8 @@ public final class SegmentLog {
             boolean isLast = i == all.length - 1;
             long next = isLast ? end : all[i + 1].baseOffset();
             // An empty file goes with the next segment. If it replaces the log's last records, none may ever follow.
-boolean isLostTail = next == end && next > all[i].baseOffset();
-if (next > Math.max(start, tieredEnd) && (all[i].size() > 0 || isLostTail)) {
+            boolean isLostTail = next == end && next > all[i].baseOffset();
+            if (next > Math.max(start, tieredEnd) && (all[i].size() > 0 || isLostTail)) {
                 pieces.add(new LocalPiece(this, all[i], next, all[i].size()));
             }
         }

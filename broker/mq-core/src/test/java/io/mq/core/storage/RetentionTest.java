@@ -61,18 +61,18 @@ class RetentionTest {
 
     @Test
     void emptiedLastSegmentExpires() throws IOException {
-log.startSegment();
-LogState state = fixture.forced();
-fixture.disk().replace(fixture.files(".log").get(2), new byte[0]);
-log = fixture.recovered(state).log();
-Duration age = Duration.ofSeconds(1);
+        log.startSegment();
+        LogState state = fixture.forced();
+        fixture.disk().replace(fixture.files(".log").get(2), new byte[0]);
+        log = fixture.recovered(state).log();
+        Duration age = Duration.ofSeconds(1);
 
-assertThat(newStart(age, TopicConfig.UNLIMITED, at(RECORDS - 1 + 1000))).isLessThan(RECORDS);
-assertThat(newStart(age, TopicConfig.UNLIMITED, at(RECORDS - 1 + 1001))).isEqualTo(RECORDS);
-}
+        assertThat(newStart(age, TopicConfig.UNLIMITED, at(RECORDS - 1 + 1000))).isLessThan(RECORDS);
+        assertThat(newStart(age, TopicConfig.UNLIMITED, at(RECORDS - 1 + 1001))).isEqualTo(RECORDS);
+    }
 
-@Test
-void retainedSizeExceedsTheLimitByLessThanOneSegment() throws IOException {
+    @Test
+    void retainedSizeExceedsTheLimitByLessThanOneSegment() throws IOException {
         for (int bytes = 1; bytes <= RECORDS * 128; bytes += 50) {
             long start = newStart(TopicConfig.FOREVER, bytes, at(0));
             long kept = (RECORDS - start) * 128;
