@@ -58,7 +58,6 @@ class OperationCoverageTest {
             group purge: PURGE_GROUP
             group free: FREE_MESSAGES
             group skip: SKIP_MESSAGES
-            group cancel: SKIP_MESSAGES
             group why: EXPLAIN_DELIVERY
             dead-letters list: LIST_DEAD_LETTER_QUEUES LIST_QUEUED_MESSAGES
             dead-letters reasons: LIST_FAILURE_REASONS
