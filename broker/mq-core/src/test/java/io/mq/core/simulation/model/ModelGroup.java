@@ -69,7 +69,7 @@ public final class ModelGroup {
     public void checkKeyOrder(ModelMessage message, List<ModelMessage> response) {
         unfinishedBefore(message)
                 .forEach(earlier -> Violation.require(
-                        response.contains(earlier) || earlier.mayBeDamaged,
+                        response.contains(earlier) || earlier.mayBeDamaged || earlier.mayBeHidden,
                         "a key is out of order",
                         message + " before " + earlier));
     }

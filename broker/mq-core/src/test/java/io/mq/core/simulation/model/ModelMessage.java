@@ -79,6 +79,9 @@ public final class ModelMessage {
     /** A fault has hit some copy. */
     boolean mayBeDamaged;
 
+    /** Whether it may have been appended behind a destroyed batch header, which hides it until mq examines the segment. */
+    boolean mayBeHidden;
+
     /** A fault has hit the last copy that mq was obliged to keep. */
     boolean mayBeDestroyed;
 

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 
 /** A topic with its messages and groups. */
 public final class ModelTopic {
+    /** About as many small messages as lie between two index entries. */
+    private static final int HIDDEN_MAX = 100;
+
     /** An upper bound for what a message needs beyond its payload: key, headers, batch header and encryption. */
     private static final int OVERHEAD_BYTES = 200;
 
@@ -55,6 +58,9 @@ public final class ModelTopic {
     public ModelMessage add(int partition, ModelMessage.Content content, long delayMillis) {
         ModelMessage message = new ModelMessage(this, partition, content, delayMillis);
         message.offsetMin = log(partition).isEmpty() ? 0 : log(partition).lastKey() + 1;
+        message.mayBeHidden = log(partition).descendingMap().values().stream()
+                .limit(HIDDEN_MAX)
+                .anyMatch(earlier -> earlier.mayBeDamaged);
         messages.put(content.id(), message);
         return message;
     }
