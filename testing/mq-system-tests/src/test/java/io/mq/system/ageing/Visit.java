@@ -3,6 +3,7 @@ package io.mq.system.ageing;
 import io.mq.client.Admin;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
+import io.mq.system.TcpProxy;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSRuntimeException;
 import java.util.concurrent.Callable;
@@ -15,8 +16,16 @@ import java.util.random.RandomGenerator;
  * @param name a name that was never used before, for whatever the client creates
  * @param admin the operator's connection
  * @param proxies opens a proxy that outlives the visit, because a client may finish closing in the background
+ * @param deadEndPort a gRPC server without services, to which a crashed client is redirected. Its errors are final, so
+ *     the client closes without retries, and without the node noticing
  */
-record Visit(AgeingNode node, String name, RandomGenerator random, Admin admin, Callable<CrashProxy> proxies) {
+record Visit(
+        AgeingNode node,
+        String name,
+        RandomGenerator random,
+        Admin admin,
+        Callable<TcpProxy> proxies,
+        int deadEndPort) {
 
     /** The topic that visitors share. It has a new message every day. */
     static final String TOPIC = "shared";
@@ -35,13 +44,13 @@ record Visit(AgeingNode node, String name, RandomGenerator random, Admin admin, 
 
     /** Runs a client, which crashes at the end in two of three visits. */
     <T extends AutoCloseable> void connect(Function<String, T> open, Script<T> script) throws Exception {
-        CrashProxy proxy = proxies.call();
+        TcpProxy proxy = proxies.call();
         T client = open.apply(proxy.address());
         boolean hasCrashed = false;
         try {
             script.run(client);
             if (random.nextInt(3) > 0) {
-                proxy.crash();
+                proxy.redirect(deadEndPort);
                 hasCrashed = true;
             }
         } finally {

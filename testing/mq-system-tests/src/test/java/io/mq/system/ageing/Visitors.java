@@ -6,6 +6,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.mq.client.Message;
 import io.mq.client.MqClient;
 import io.mq.client.Producer;
+import io.mq.system.TcpProxy;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -87,15 +88,16 @@ final class Visitors implements Closeable {
     }
 
     private Future<?> submit(Visit.Script<Visit> script) {
-        Visit visit = new Visit(node, "visitor-" + count++, random.split(), operator.admin(), this::openProxy);
+        Visit visit = new Visit(
+                node, "visitor-" + count++, random.split(), operator.admin(), this::openProxy, deadEnd.getPort());
         return threads.submit(() -> {
             script.run(visit);
             return null;
         });
     }
 
-    private synchronized CrashProxy openProxy() throws IOException {
-        return proxies.register(new CrashProxy(node.grpcAddress(), deadEnd.getPort()));
+    private synchronized TcpProxy openProxy() throws IOException {
+        return proxies.register(new TcpProxy(node.grpcAddress()));
     }
 
     synchronized void closeProxies() throws IOException {

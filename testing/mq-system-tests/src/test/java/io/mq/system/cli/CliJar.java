@@ -2,9 +2,12 @@ package io.mq.system.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Runs the CLI's jar as the launcher does, with the class archive that halves the time of a command. */
 public final class CliJar {
@@ -32,5 +35,20 @@ public final class CliJar {
         }
         return "'%s' -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable -XX:SharedArchiveFile='%s' $JVM -jar '%s' \"$@\""
                 .formatted(JAVA, ARCHIVE, JAR);
+    }
+
+    /** Returns the command line of a test's program that uses the Java client. The class archive speeds up its start. */
+    public static List<String> mainClass(Class<?> main, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                JAVA.toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-Xlog:disable",
+                "-XX:SharedArchiveFile=" + ARCHIVE,
+                "-cp",
+                JAR + File.pathSeparator + Path.of("target", "test-classes").toAbsolutePath(),
+                main.getName()));
+        command.addAll(List.of(arguments));
+        return command;
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.mq.testkit.cluster.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -38,8 +40,13 @@ final class Driver implements AutoCloseable {
     }
 
     static Driver start(Library library, Path installed, Map<String, Object> options) throws IOException {
-        Path directory = Files.createTempDirectory(installed, library.name());
-        ProcessBuilder builder = new ProcessBuilder(library.driver(installed, JSON.writeValueAsString(options)))
+        return start(installed, library.driver(installed, JSON.writeValueAsString(options)));
+    }
+
+    /** Starts any program that prints events. */
+    static Driver start(Path installed, List<String> command) throws IOException {
+        Path directory = Files.createTempDirectory(installed, "driver");
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectOutput(directory.resolve("events").toFile())
                 .redirectError(directory.resolve("errors").toFile());
@@ -79,11 +86,14 @@ final class Driver implements AutoCloseable {
         assertThat(call(command)).as("%s", command[0]).doesNotContain("Error");
     }
 
-    List<String> events(String kind) {
+    /** Returns the events of all kinds, in order. */
+    Stream<String> events() {
         String text = read("events");
-        return text.substring(0, text.lastIndexOf('\n') + 1)
-                .lines()
-                .filter(line -> line.startsWith(kind + " "))
+        return text.substring(0, text.lastIndexOf('\n') + 1).lines();
+    }
+
+    List<String> events(String kind) {
+        return events().filter(line -> line.startsWith(kind + " "))
                 .map(line -> line.substring(kind.length() + 1))
                 .toList();
     }
@@ -103,6 +113,10 @@ final class Driver implements AutoCloseable {
     /** Sends SIGTERM, and leaves the pipes open. */
     void terminate() {
         process.toHandle().destroy();
+    }
+
+    void signal(String name) throws IOException {
+        Programs.run("kill -%s %d".formatted(name, process.pid()));
     }
 
     boolean isAlive() {
@@ -132,6 +146,8 @@ final class Driver implements AutoCloseable {
 
     @Override
     public void close() {
+        List<ProcessHandle> descendants = process.descendants().toList();
         process.destroyForcibly().onExit().join();
+        descendants.forEach(ProcessHandle::destroyForcibly);
     }
 }

@@ -12,6 +12,8 @@ enum Library {
     /** Set {@code PYTHON} to test with other versions of Python, grpcio and protobuf than the system's. */
     static final String PYTHON = System.getenv().getOrDefault("PYTHON", "/usr/bin/python3");
 
+    static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
+
     List<String> driver(Path installed, String options) {
         return switch (this) {
             case PYTHON_BLOCKING -> List.of(PYTHON, installed + "/driver.py", "blocking", options);
