@@ -27,6 +27,7 @@ import io.mq.bench.security.SecuredStartCommand;
 import io.mq.bench.security.SecurityCommand;
 import io.mq.bench.state.DelayedCommand;
 import io.mq.bench.state.QueueStateCommand;
+import io.mq.bench.state.SchedulesCommand;
 import io.mq.bench.store.ReplaceNodeCommand;
 import io.mq.bench.store.SnapshotCommand;
 import io.mq.bench.store.SnapshotLoadCommand;
@@ -66,6 +67,7 @@ import picocli.CommandLine.ScopeType;
             JmsCommand.class,
             QueueStateCommand.class,
             DelayedCommand.class,
+            SchedulesCommand.class,
             SnapshotCommand.class,
             SnapshotLoadCommand.class,
             TieredCommand.class,

@@ -1,6 +1,7 @@
 package io.mq.system.libraries;
 
 import static io.mq.system.libraries.Driver.eventually;
+import static io.mq.system.libraries.Library.CHECKOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -39,7 +40,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterAll;
@@ -56,7 +56,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ClientLibrariesIT {
 
-    private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     @TempDir
@@ -555,14 +554,7 @@ class ClientLibrariesIT {
     }
 
     private void eachLibrary(ThrowingConsumer<Trial> steps) {
-        List<CompletableFuture<Void>> runs = trials.stream()
-                .map(trial -> CompletableFuture.runAsync(
-                                () -> steps.accept(trial), task -> new Thread(task, trial.name).start())
-                        .exceptionally(failure -> {
-                            throw new AssertionError(trial.describe() + failure.getCause(), failure.getCause());
-                        }))
-                .toList();
-        CompletableFuture.allOf(runs.toArray(CompletableFuture<?>[]::new)).join();
+        Parallel.run(trials, Trial::describe, steps);
     }
 
     private Map<Trial, Traffic> startTraffic(Duration pause) {

@@ -4,7 +4,6 @@ import io.mq.client.LeasedMessage;
 import io.mq.client.MqClient;
 import io.mq.client.SettleException;
 import io.mq.client.WorkerConfig;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +25,7 @@ final class JavaWorker {
     }
 
     private static void handle(LeasedMessage job) throws InterruptedException {
-        String text = new String(job.payload(), StandardCharsets.UTF_8);
+        String text = job.payloadText();
         System.out.println("started " + job.offset());
         try {
             switch (text) {
