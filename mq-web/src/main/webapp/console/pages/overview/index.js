@@ -47,9 +47,6 @@ function remedy({ kind, group, topic }) {
   if (kind === 'dead_letters') {
     return { label: 'Dead letters', href: deadLettersAt({ group, topic }) };
   }
-  if (kind.startsWith('schedule')) {
-    return { label: 'Schedules', href: '#/schedules' };
-  }
   if (kind === 'transaction_in_doubt') {
     return { label: 'Transactions', href: '#/transactions' };
   }
