@@ -13,6 +13,9 @@ record BusyKeys(World world, Publishers publishers, QueueWorkers workers) {
     private static final String HOT = "hot";
     private static final int BURST = 60;
 
+    /** A longer run of the busy key would unblock so many messages that the queue reads on in order. */
+    private static final int LEASES_MAX = 8;
+
     void burst(ModelGroup group) {
         if (world.scenario.hasLittleQueueMemory() && world.scenario.chance(40)) {
             publishers.publishKey(group.topic(), world.scenario.oneOf(HOT, HOT, "a"), BURST);
@@ -48,7 +51,9 @@ record BusyKeys(World world, Publishers publishers, QueueWorkers workers) {
     private void work(ModelGroup group) {
         // A redrive resets the circuit breaker.
         workers.redrive(group);
-        for (var leases = workers.receive(group, 500); !leases.isEmpty(); leases = workers.receive(group, 500)) {
+        for (var leases = workers.receive(group, LEASES_MAX);
+                !leases.isEmpty();
+                leases = workers.receive(group, LEASES_MAX)) {
             leases.stream()
                     .filter(BusyKeys::isHot)
                     .findFirst()
