@@ -3,6 +3,7 @@ package io.mq.client;
 import static io.mq.client.WithRealBroker.HOUR;
 import static io.mq.client.WithRealBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -285,6 +286,35 @@ class WorkerLeasesTest {
         send(leased(1, 0));
 
         awaitRequests("credit 9");
+    }
+
+    @Test
+    @Tag("slow")
+    void longRunOfOneKeyLeavesCreditForTheFreeThreads() {
+        acceptsRevoke = true;
+        work(config().concurrency(3));
+
+        send(leased(1, 0, 1, 2, 3));
+
+        awaitRequests("credit 30", "revoke", "credit 2");
+        awaitStarted("0#1");
+    }
+
+    @Test
+    @Tag("slow")
+    void workerKeepsItsCreditWhileASettlementIsUnanswered() {
+        acceptsRevoke = true;
+        isAnswering = false;
+        returns.release();
+        work(config());
+        send(leased(1, 0));
+        awaitRequests("ACK 0#1");
+        requests.clear();
+
+        await().during(Duration.ofSeconds(7)).atMost(Duration.ofMinutes(1)).until(() -> !requests.contains("revoke"));
+        answer();
+
+        awaitRequests("revoke");
     }
 
     @Test

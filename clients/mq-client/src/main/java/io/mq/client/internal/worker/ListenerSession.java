@@ -71,10 +71,15 @@ public final class ListenerSession extends WorkerSession {
     void onOpened(ConsumeReady ready) {
         credit.onOpened(ready);
         idleCheck.cancel();
-        idleCheck = connection.loop().every(WorkerCredit.IDLE_PERIOD, () -> {
-            credit.endPeriod();
+        idleCheck = connection.loop().every(WorkerCredit.IDLE_PERIOD, this::checkIdle);
+    }
+
+    private void checkIdle() {
+        // Giving credit back takes a drain, which would wait for a stalled shard's answer and hold up the other shards.
+        if (!leases.settler().isAwaitingResponse()) {
+            credit.endPeriod(leases.unsettled().stream().filter(lease -> lease.successor != null).count());
             advance();
-        });
+        }
     }
 
     @Override

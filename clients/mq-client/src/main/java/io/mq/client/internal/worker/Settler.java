@@ -138,6 +138,10 @@ final class Settler {
         return !backlog.isEmpty();
     }
 
+    boolean isAwaitingResponse() {
+        return !inFlight.isEmpty();
+    }
+
     /**
      * Queues a lease for the next frame. If the lease has a settlement when that frame is built, the frame carries the
      * settlement. Otherwise the frame renews the lease.

@@ -19,6 +19,7 @@ final class WorkerCredit {
 
     private final WorkerConfig config;
     private long unused;
+    private long waitingForKeys;
     private boolean hasBytes;
     private boolean serverAcceptsRevoke;
     private boolean isRevoking;
@@ -54,7 +55,9 @@ final class WorkerCredit {
         isRevoking = false;
     }
 
-    void endPeriod() {
+    /** @param waitingForKeys the held messages that no free thread can take, because an earlier one has their key */
+    void endPeriod(long waitingForKeys) {
+        this.waitingForKeys = waitingForKeys;
         isIdle = !wasActive && (isIdle || unused > 0);
         wasActive = false;
     }
@@ -68,9 +71,11 @@ final class WorkerCredit {
         return isSlow;
     }
 
-    private int window() {
-        boolean isReduced = isSlow || (!config.fixedPrefetch() && (hasSingleAttempt || isIdle));
-        return isReduced ? config.concurrency() : config.prefetch();
+    private long window() {
+        if (isSlow || (hasSingleAttempt && !config.fixedPrefetch())) {
+            return config.concurrency();
+        }
+        return isIdle && !config.fixedPrefetch() ? Math.min(config.prefetch(), config.concurrency() + waitingForKeys) : config.prefetch();
     }
 
     /** Returns whether the credit exceeds the window. The caller must then revoke it and drain the stream. */
