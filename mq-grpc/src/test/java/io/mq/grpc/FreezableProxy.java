@@ -39,6 +39,13 @@ final class FreezableProxy implements Closeable {
         isFrozen = true;
     }
 
+    /** Makes {@link #close} reset the connections, as the death of a process with unread data does. */
+    void resetOnClose() throws IOException {
+        for (Socket socket : sockets) {
+            socket.setSoLinger(true, 0);
+        }
+    }
+
     private void accept() throws IOException {
         while (true) {
             Socket client = listening.accept();

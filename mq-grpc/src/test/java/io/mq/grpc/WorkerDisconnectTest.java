@@ -9,9 +9,11 @@ import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
+import io.mq.proto.Detach;
 import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.GroupSettings;
 import io.mq.proto.MessageQueueServiceGrpc;
+import io.mq.proto.PreviousStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +33,8 @@ class WorkerDisconnectTest {
     @RegisterExtension
     final ServerFixture follower = ServerFixture.with().ledBy(atFollower);
 
+    private String lastToken;
+
     @BeforeEach
     void publishJob() {
         atFollower.leads("n1", leader.address());
@@ -47,17 +51,26 @@ class WorkerDisconnectTest {
                                 .setLease(Times.toProto(Duration.ofHours(10)))
                                 .setDisconnectGrace(Times.toProto(Duration.ofMinutes(90))))
                         .build());
+        var work = open(group, address, ConsumeInit.newBuilder());
+        lastToken = await().until(work::next, ConsumeResponse::hasLeased)
+                .getLeased()
+                .getMessages(0)
+                .getToken();
+        return work;
+    }
+
+    private BidiStreamClient<ConsumeRequest, ConsumeResponse> open(
+            String group, InetSocketAddress address, ConsumeInit.Builder init) {
         BidiStreamClient<ConsumeRequest, ConsumeResponse> work = new BidiStreamClient<>(true) {};
         MessageQueueServiceGrpc.newStub(leader.newChannel(address, builder -> {}))
                 .consume(work);
         work.send(ConsumeRequest.newBuilder()
-                .setInit(ConsumeInit.newBuilder()
-                        .addTopics("t")
+                .setInit(init.addTopics("t")
                         .setConsumerGroup(group)
                         .setAckMode(AckMode.QUEUE)
                         .setPrefetch(10_000))
                 .build());
-        await().until(work::next, ConsumeResponse::hasLeased);
+        await().until(work::next, ConsumeResponse::hasReady);
         return work;
     }
 
@@ -87,10 +100,31 @@ class WorkerDisconnectTest {
             try (FreezableProxy proxy = FreezableProxy.to(node.address())) {
                 work(group + "-closed", proxy.address());
             }
+            try (FreezableProxy proxy = FreezableProxy.to(node.address())) {
+                work(group + "-reset", proxy.address());
+                proxy.resetOnClose();
+            }
 
             await().until(() -> hoursLeft(group) == 1);
             await().until(() -> hoursLeft(group + "-closed") == 1);
+            await().until(() -> hoursLeft(group + "-reset") == 1);
         }
+    }
+
+    @Test
+    void cancellationAlsoShortensTheLeasesKeptFromEarlierStreams() {
+        work("g", leader.address())
+                .send(ConsumeRequest.newBuilder()
+                        .setDetach(Detach.getDefaultInstance())
+                        .build());
+        open("g", leader.address(), ConsumeInit.newBuilder()).cancel();
+        assertLeaseOutlivesStream("g");
+
+        PreviousStream.Builder previous = PreviousStream.newBuilder().addHeldTokens(lastToken);
+        open("g", leader.address(), ConsumeInit.newBuilder().setPreviousStream(previous))
+                .cancel();
+
+        await().until(() -> hoursLeft("g") == 1);
     }
 
     @Test

@@ -41,7 +41,6 @@ public final class ConsumerPeer {
 
     /** At a keepalive timeout, a forced shutdown or the reset of a slow reader, the socket is still open. */
     void cancelled() {
-
         isDropped = !hasSentReset && !hasClosed() && (deadline == null || !deadline.isExpired());
     }
 

@@ -21,6 +21,7 @@ import io.mq.core.storage.cache.SegmentNotCachedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -30,7 +31,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A streaming consumer's membership in a queue group. The public methods are thread-safe and non-blocking. */
@@ -62,6 +62,9 @@ public final class Membership extends Member {
 
     private volatile Dispatcher dispatcher;
     private volatile boolean hasCredit = true;
+
+    /** The sorted ids of the leases that the consumer has kept from earlier streams. */
+    private volatile long[] inheritedLeases = {};
 
     private boolean hasLeaseFailed;
     private String holdReason = "";
@@ -124,10 +127,11 @@ public final class Membership extends Member {
     public CompletableFuture<?> replace(long previousStreamId, List<String> heldTokens) {
         Bounds.require("held_tokens", heldTokens.size(), 0, QueueContext.MESSAGES_MAX);
         Topic topic = dispatcher.topic();
-        Set<Long> held = heldTokens.stream()
-                .map(token -> Token.parse(token, topic).leaseId())
-                .collect(Collectors.toSet());
-        Predicate<Lease> isLost = lease -> lease.memberId() == previousStreamId && !held.contains(lease.id());
+        inheritedLeases = heldTokens.stream()
+                .mapToLong(token -> Token.parse(token, topic).leaseId())
+                .sorted()
+                .toArray();
+        Predicate<Lease> isLost = lease -> lease.memberId() == previousStreamId && !isInherited(lease);
         dispatcher.end(
                 member -> member.id == previousStreamId,
                 BrokerException.notLeading("the consumer has replaced this stream; use the new one"));
@@ -136,6 +140,10 @@ public final class Membership extends Member {
                 .thenComposeAsync(
                         done -> expire(topic, previousStreamId, isLost),
                         context.delivery().executor());
+    }
+
+    private boolean isInherited(Lease lease) {
+        return Arrays.binarySearch(inheritedLeases, lease.id()) >= 0;
     }
 
     private CompletableFuture<?> expire(Topic topic, long memberId, Predicate<Lease> which) {
@@ -182,8 +190,10 @@ public final class Membership extends Member {
             // detected long after the worker has reconnected.
             if (leaveReason == LeaveReason.FINISHED
                     || (leaveReason == LeaveReason.GONE && !dispatcher.hasStreamOf(request.name()))) {
-                partitions.forEach(partition -> backlog(topic, partition)
-                        .ifPresent(backlog -> releaseOrShortenLeases(topic, backlog, leaveReason)));
+                IntStream.range(0, topic.partitions())
+                        .filter(partition -> inheritedLeases.length > 0 || partitions.contains(partition))
+                        .forEach(partition -> backlog(topic, partition)
+                                .ifPresent(backlog -> releaseOrShortenLeases(topic, backlog, leaveReason)));
             }
         });
     }
@@ -200,7 +210,7 @@ public final class Membership extends Member {
         context.settleInBackground(
                 topic,
                 backlog.id(),
-                backlog.leasedUnder(lease -> lease.memberId() == id).stream()
+                backlog.leasedUnder(lease -> lease.memberId() == id || (isGone && isInherited(lease))).stream()
                         .filter(item -> !isGone || item.time() > graceEnd)
                         .map(item ->
                                 settlement(item, isGone ? SettlementAction.RENEW : SettlementAction.RELEASE, grace))

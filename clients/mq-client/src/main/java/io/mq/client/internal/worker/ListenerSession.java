@@ -77,7 +77,9 @@ public final class ListenerSession extends WorkerSession {
     private void checkIdle() {
         // Giving credit back takes a drain, which would wait for a stalled shard's answer and hold up the other shards.
         if (!leases.settler().isAwaitingResponse()) {
-            credit.endPeriod(leases.unsettled().stream().filter(lease -> lease.successor != null).count());
+            credit.endPeriod(leases.unsettled().stream()
+                    .filter(lease -> lease.successor != null)
+                    .count());
             advance();
         }
     }

@@ -75,7 +75,9 @@ final class WorkerCredit {
         if (isSlow || (hasSingleAttempt && !config.fixedPrefetch())) {
             return config.concurrency();
         }
-        return isIdle && !config.fixedPrefetch() ? Math.min(config.prefetch(), config.concurrency() + waitingForKeys) : config.prefetch();
+        return isIdle && !config.fixedPrefetch()
+                ? Math.min(config.prefetch(), config.concurrency() + waitingForKeys)
+                : config.prefetch();
     }
 
     /** Returns whether the credit exceeds the window. The caller must then revoke it and drain the stream. */
