@@ -20,6 +20,9 @@ run(requireFromLoader.resolve('../bin/proto-loader-gen-types.js'), ...typeOption
 // A bundler includes a module, but not a file that is read at run time.
 const schema = requireFromLoader('protobufjs').loadSync(PROTOS);
 const version = /^ {2}<version>(.*)<\/version>/m.exec(readFileSync('../../pom.xml', 'utf8'))?.[1];
+if (JSON.parse(readFileSync('package.json', 'utf8')).version !== version) {
+  throw new Error(`package.json must have mq's version; in clients/node, run: npm version --no-git-tag-version ${version}`);
+}
 writeFileSync('target/api.js', `module.exports = ${JSON.stringify({ version, schema })};\n`);
 writeFileSync('target/api.d.ts', 'export const version: string;\nexport const schema: object;\n');
 copyFileSync('../../LICENSE', 'LICENSE');

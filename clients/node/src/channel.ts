@@ -2,10 +2,19 @@ import { setMaxListeners } from 'node:events';
 import { isIP } from 'node:net';
 import { type ChannelCredentials, Client, connectivityState, credentials } from '@grpc/grpc-js';
 import { version } from '../target/api';
+import { TIMER_MILLIS_MAX } from './checks';
+
+/** A ping times out after this many ticks of a timer. A blocked event loop costs only one of them. */
+const PING_TICKS = 4;
 
 // Internals of grpc-js, which has no options for what this file needs. A version that lacks them keeps its own behaviour.
+interface Transport {
+  keepaliveTimeoutMs?: number;
+  session?: { ping(onReply: (error: Error | null) => void): boolean; destroy(error: Error): void };
+}
+
 interface Subchannel {
-  connector?: { shutdown?(): void };
+  connector?: { connect?: (...parameters: unknown[]) => Promise<Transport>; shutdown?(): void };
   secureConnector?: { connectionOptions?: { servername?: string } };
 }
 
@@ -60,11 +69,38 @@ export class Channel extends Client {
     pool.getOrCreateSubchannel = (target, address, ...rest) => {
       // grpc-js passes the address to net.connect as its options.
       const subchannel = create(target, { ...address, signal: this.#sockets.signal }, ...rest);
+      if (this.#subchannels.has(subchannel)) return subchannel;
       this.#subchannels.add(subchannel);
+      if (subchannel.connector?.connect) {
+        const connect = subchannel.connector.connect.bind(subchannel.connector);
+        subchannel.connector.connect = async (...parameters) => replacePingTimeout(await connect(...parameters));
+      }
       // RFC 6066 and Node 26 forbid an IP address as the server name. Without one, Node verifies the option `host`.
       const tls = subchannel.secureConnector?.connectionOptions;
       if (tls?.servername && isIP(tls.servername)) delete tls.servername;
       return subchannel;
     };
   }
+}
+
+/** After the event loop was blocked, grpc-js would time a ping out before it reads the reply. The close shortens leases. */
+function replacePingTimeout(transport: Transport): Transport {
+  const { session, keepaliveTimeoutMs } = transport;
+  if (!session || !keepaliveTimeoutMs) return transport;
+  transport.keepaliveTimeoutMs = TIMER_MILLIS_MAX;
+  const ping = session.ping.bind(session);
+  session.ping = (onReply) => {
+    let ticks = 0;
+    const timer = setInterval(() => {
+      if (++ticks < PING_TICKS) return;
+      clearInterval(timer);
+      // grpc-js would half-close the streams first, which releases the jobs that are running.
+      session.destroy(Object.assign(new Error('the node did not answer a ping'), { code: 'ETIMEDOUT' }));
+    }, keepaliveTimeoutMs / PING_TICKS).unref();
+    return ping((error) => {
+      clearInterval(timer);
+      onReply(error);
+    });
+  };
+  return transport;
 }

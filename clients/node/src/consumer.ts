@@ -37,6 +37,7 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
   #buffer: { message: Message<Data>; position: Position }[] = [];
   #arrived = new Deferred();
   #requested = new Deferred();
+  #isCallerBusy = false;
   #stream: { cancel(): void } | undefined;
   #current: Position | undefined;
   #failure: { error: unknown } | undefined;
@@ -98,7 +99,9 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
         }
         this.#current = next.position;
         next.position.stream?.returnCredit(next.message.payload);
+        this.#isCallerBusy = true;
         yield next.message;
+        this.#isCallerBusy = false;
         this.#markProcessed();
         this.#startHandovers();
         await setImmediate(); // Commits and revocations must also proceed if the caller never waits.
@@ -118,6 +121,8 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
         this.#stream?.cancel();
         this.#buffer = [];
         if (!this.#closing) await reconnects.pauseOrThrow(error);
+        // Rejoining sooner would repeat the current message, and give a hung consumer its partitions back.
+        if (this.#isCallerBusy && !this.#closing) await (this.#requested = new Deferred()).promise;
         // The next stream starts at the committed offsets.
         if (this.#autoCommit && !this.#closing) await this.#commitOrWarn();
       }

@@ -26,7 +26,7 @@ export class Credentials {
       throw new TypeError('passwords and tokens are not sent to another machine in plain text; set tls');
     }
     if (tls) this.tls = channelCredentials(Number(tls) === 1 ? {} : checkOptions('tls', tls as TlsOptions));
-    if ((user ?? password ?? null) !== null) this.#header = `Basic ${Buffer.from(`${text('user', user)}:${text('password', password)}`).toString('base64')}`;
+    if ((user ?? password ?? null) !== null) this.#header = basic(text('user', user), text('password', password));
     if (typeof token === 'function') this.#provider = token;
     else if (token !== undefined) this.#header = bearer(token);
   }
@@ -63,6 +63,10 @@ function pem(name: string, content: Buffer | string | undefined): Buffer | null 
 function text(name: string, value: unknown): string {
   if (typeof value === 'string' || typeof value === 'number' || Buffer.isBuffer(value)) return String(value);
   throw new TypeError(`${name} must be a string`);
+}
+
+function basic(user: string, password: string): string {
+  return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
 }
 
 function bearer(token: unknown): string {

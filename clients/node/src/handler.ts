@@ -10,11 +10,18 @@ const GENERATOR = 'the handler is a generator, so calling it does not run its co
 /** Refuses a handler that would return, and so ack its job, before it has done the work. */
 export function checkHandler(handler: Handler): Handler {
   if (typeof handler !== 'function') throw new TypeError('the handler must be a function');
-  if (handler.length > 1) {
-    throw new TypeError('the handler must take the job as its only parameter; return a promise instead of calling `done`');
+  if (mayTakeCallback(handler)) {
+    throw new TypeError('the handler gets no `done` callback; return a promise, and take the job as the only parameter');
   }
   if (types.isGeneratorFunction(handler)) throw new TypeError(GENERATOR);
   return handler;
+}
+
+/** An async function reports its end by its promise, so only the name of a further parameter can suggest a callback. */
+function mayTakeCallback(handler: Handler): boolean {
+  // Unlike types.isAsyncFunction, this also recognizes a bound method.
+  const isAsync = Reflect.get(handler, Symbol.toStringTag) === 'AsyncFunction';
+  return handler.length > 1 && (!isAsync || /^[^)]*\b(done|cb|callback)[\s,]*\)/.test(String(handler)));
 }
 
 /** Runs the application's handler, and turns its outcome into a settlement. */

@@ -1,10 +1,11 @@
+import { Stream } from 'node:stream';
 import { types } from 'node:util';
 
-/** Like `JSON.stringify`, but refuses what that would turn into `{}` or `null`. */
+/** Like `JSON.stringify`, but refuses data that would turn into `{}` or `null`. NaN and an invalid date have none to lose. */
 export function toJson(name: string, value: object): string {
   // This also refuses cycles. A replacer function would make it several times slower.
   const json = JSON.stringify(value) as string | undefined;
-  const loss = json === undefined ? ' has no value' : findLoss(value, '');
+  const loss = json === undefined || json === 'null' ? ' has no value' : findLoss(value, '');
   if (loss) throw new TypeError(`${name}${loss}, which JSON cannot represent; convert it to plain data`);
   return json as string;
 }
@@ -13,11 +14,10 @@ export function toJson(name: string, value: object): string {
 function findLoss(given: unknown, key: string | number): string | undefined {
   let value = given;
   if (isObject(given) && typeof given.toJSON === 'function') {
-    if (types.isDate(given)) return Number.isNaN(given.getTime()) ? ' is an invalid Date' : undefined;
-    if (Buffer.isBuffer(given)) return undefined;
+    if (types.isDate(given) || Buffer.isBuffer(given)) return undefined;
     value = (given as { toJSON(key: string): unknown }).toJSON(String(key));
   }
-  if (typeof value === 'number') return Number.isFinite(value) ? undefined : ` is ${value}`;
+  if (typeof value === 'number') return Math.abs(value) === Infinity ? ` is ${value}` : undefined;
   // A function in an object is a method, and no part of its data.
   if (typeof value === 'symbol' || (typeof value === 'function' && typeof key === 'number')) return ` is a ${typeof value}`;
   if (!isObject(value)) return undefined;
@@ -35,7 +35,7 @@ function hidesContent(value: Record<string, unknown>): boolean {
   // Jest's objects have the Object.prototype of another realm.
   if (prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null) return false;
   if (value instanceof Error || types.isNativeError(value)) return !Object.keys(value).includes('message');
-  if (types.isMap(value) || types.isSet(value) || typeof value.then === 'function' || typeof value.pipe === 'function') return true;
+  if (types.isMap(value) || types.isSet(value) || typeof value.then === 'function' || value instanceof Stream) return true;
   if (Object.keys(value).length > 0 || types.isBoxedPrimitive(value) || types.isTypedArray(value)) return false;
   const hasGetters = Object.values(Object.getOwnPropertyDescriptors(prototype)).some((property) => 'get' in property);
   return hasGetters || Symbol.iterator in value || tagOf(value) !== 'Object';

@@ -4,6 +4,8 @@ import { ignore, TIMED_OUT, within } from './promises';
 import { fromStatus, unavailable } from './status';
 
 const SILENT = 'the node has stopped responding';
+/** A cancellation discards the requests that gRPC has not written yet. */
+const LAST_REQUEST_MILLIS = 250;
 
 /** An open call, which its owner must cancel. Sending never waits, so the owner must bound what it sends. */
 export class Stream<Request, Response> {
@@ -33,10 +35,12 @@ export class Stream<Request, Response> {
     this.call.cancel();
   }
 
-  /** Fails the pending `read` as if its timeout had passed. */
-  timeOut(): void {
+  /** Sends a last request, and then fails `read` as if its timeout had passed, even if the server refuses the request. */
+  timeOut(last: Request): void {
+    if (this.#timedOut) return;
     this.#timedOut = true;
-    this.call.cancel();
+    this.send(last);
+    setTimeout(() => this.call.cancel(), LAST_REQUEST_MILLIS);
   }
 
   /** Returns the next response. Throws a retryable error at the end of the stream. */

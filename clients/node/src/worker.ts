@@ -230,7 +230,7 @@ export class Worker {
     this.#pauses.tick(now);
     if (this.#isStreamAccepted) {
       const silenceMax = 2 * pb.toMillis(this.#lastReady?.heartbeatInterval) + CHECK_MILLIS_MAX;
-      if (this.#pauses.silence > silenceMax) this.#stream?.timeOut();
+      if (this.#pauses.silence > silenceMax) this.#stream?.timeOut({ detach: {} });
       const idleHandlers = this.#concurrency - this.#running.size;
       if (this.#prefetch.releaseSurplus(idleHandlers, now)) this.#stream?.send({ credit: { revoke: true } });
     }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import test from 'node:test';
 import { runInNewContext } from 'node:vm';
+import { Connection } from '../dist/connection.js';
 import { Client } from '../dist/index.js';
 import { Outgoing } from '../dist/outgoing.js';
 
@@ -9,10 +10,10 @@ test('a payload whose JSON would lose data is refused, with the path', () => {
   const objects = [
     Object.assign(new Error('lost'), { code: 1 }), new FormData(), new Map([[1, 2]]), new Set([1]), new WeakMap(), /a/,
     Promise.resolve(), new Blob(['a']), new URLSearchParams('a=1'), new Headers(), new Response('a'), Readable.from([]),
-    [1].values(), new Date(NaN), runInNewContext('new Map()'), { toJSON: () => new Set() },
+    [1].values(), runInNewContext('new Map()'), { toJSON: () => new Set() },
   ];
   for (const value of objects) assert.throws(() => new Outgoing('t', value), /payload .*JSON cannot/);
-  for (const value of [...objects, NaN, Infinity, new ArrayBuffer(1), Symbol(), () => 1]) {
+  for (const value of [...objects, Infinity, new ArrayBuffer(1), Symbol(), () => 1]) {
     assert.throws(() => new Outgoing('t', { a: [value] }), /payload\.a\[0\] /);
   }
 });
@@ -21,14 +22,27 @@ test('a payload that JSON can represent is accepted', () => {
   const values = [
     {}, new Date(), new URL('mq:a'), Buffer.from('a'), new Uint8Array(1), new (class {})(), new (class { a = 1; })(), null,
     undefined, Object.create(null), runInNewContext('({})'), Object.assign(new Error(), { toJSON: () => 'a' }), { method() {} },
+    NaN, new Date(NaN), new (class { a = 1; pipe() {} })(),
   ];
   assert.equal(new Outgoing('t', values).payload.toString(), JSON.stringify(values));
+});
+
+test('options may be the falsy result of a condition', () => {
+  for (const options of [false, 0, '']) assert.equal(new Outgoing('t', '', /** @type {any} */ (options)).key, undefined);
 });
 
 test('headers may be a Map or Headers', () => {
   for (const headers of [new Map([['a', '1']]), new Headers({ a: '1' })]) {
     assert.deepEqual(new Outgoing('t', '', { headers }).headers, { a: '1' });
   }
+});
+
+test('a setting that an old server ignores is reported', async (t) => {
+  t.mock.method(Connection.prototype, 'call', async () => ({}));
+  const client = new Client();
+  await client.alterGroup('g', { lease: 5000 });
+  await assert.rejects(client.alterGroup('g', { timeLimit: 5000 }), /ignored timeLimit/);
+  await client.close();
 });
 
 test('arguments that would be ignored or misread are refused', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { createSecureServer } from 'node:http2';
+import { createSecureServer, createServer as createHttp2Server } from 'node:http2';
 import { createServer } from 'node:net';
 import test from 'node:test';
 import { credentials } from '@grpc/grpc-js';
@@ -15,9 +15,9 @@ const PATIENT = { timeout: 120_000 };
  * @param {import('node:net').Server} server
  * @param {import('@grpc/grpc-js').ChannelCredentials | undefined} tls
  */
-async function call(context, server, tls) {
+async function call(context, server, tls, keepalive = 5000) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const channel = new Channel(`127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (server.address()).port}`, tls, 5000);
+  const channel = new Channel(`127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (server.address()).port}`, tls, keepalive);
   context.after(() => {
     channel.close();
     server.close();
@@ -42,6 +42,24 @@ for (const [name, tls] of Object.entries({ 'HTTP/2': undefined, TLS: credentials
     await new Promise((resolve) => socket.on('error', resolve).on('close', resolve));
   });
 }
+
+test('a connection survives an event loop that blocks during a ping', PATIENT, async (context) => {
+  const server = createHttp2Server();
+  const { error } = await call(context, server, undefined, 200);
+  const [stream] = await once(server, 'stream');
+  await once(stream.session, 'ping');
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
+  await Promise.race([once(stream.session, 'ping'), error]);
+  stream.respond({ 'grpc-status': 5 }, { endStream: true });
+  assert.match(String(await error), /NOT_FOUND/);
+});
+
+test('an unanswered ping ends the calls', PATIENT, async (context) => {
+  const settingsFrame = Buffer.from('000000040000000000', 'hex');
+  const server = createServer((socket) => socket.on('error', () => {}).resume().write(settingsFrame));
+  const { error } = await call(context, server, undefined, 200);
+  assert.match(String(await error), /UNAVAILABLE/);
+});
 
 test('TLS to an IP address sends no server name', PATIENT, async (context) => {
   const pem = pemFor('127.0.0.1');

@@ -56,9 +56,10 @@ async function start(t, { handler, timeLimit = 0 } = {}) {
     on: () => call,
     cancel: t.mock.fn(),
     writable: true,
-    async write(/** @type {any} */ { settle }, /** @type {(() => void) | undefined} */ onWritten) {
+    async write(/** @type {any} */ { settle, detach }, /** @type {(() => void) | undefined} */ onWritten) {
       await turn();
       for (const { action, token } of settle?.settlements ?? []) sent.push(`${action} ${token}`);
+      if (detach) sent.push('detach');
       onWritten?.();
     },
   };
@@ -126,10 +127,12 @@ test('a lease that returns unnoticed was never lost', async (t) => {
 });
 
 test('silence ends the stream, but a pause does not', async (t) => {
-  const { clock, call } = await start(t);
+  const { clock, call, sent } = await start(t);
   await clock.moveTo(20_000);
-  assert.equal(call.cancel.mock.callCount(), 0);
+  assert.ok(!sent.includes('detach'));
   while (clock.now < 31_000) await clock.moveTo(clock.now + 1000);
+  assert.deepEqual([sent.at(-1), call.cancel.mock.callCount()], ['detach', 0]);
+  await clock.moveTo(32_000);
   assert.equal(call.cancel.mock.callCount(), 1);
 });
 
@@ -166,6 +169,13 @@ test('a handler that would be acked before its work is refused', () => {
   const [callback, generator] = [(/** @type {unknown} */ job, /** @type {any} */ done) => done(job), function* () {}];
   assert.throws(() => checkHandler(callback), /`done`/);
   assert.throws(() => checkHandler(generator), /generator/);
+});
+
+test('an async handler may have a second parameter, unless that is a callback', () => {
+  const optional = async (/** @type {unknown} */ job, /** @type {unknown} */ token) => [job, token];
+  const callback = async (/** @type {unknown} */ job, /** @type {unknown} */ done) => [job, done];
+  for (const handler of [optional, optional.bind(null)]) checkHandler(/** @type {any} */ (handler));
+  assert.throws(() => checkHandler(/** @type {any} */ (callback)), /`done`/);
 });
 
 test('a repeated signal is absorbed, even after the drain', async (t) => {

@@ -20,6 +20,8 @@ from ._times import seconds
 
 R = TypeVar("R", bound=Message)
 _SERVICE = "/mq.MessageQueueService/"
+# A cancellation discards the requests that gRPC has not written yet.
+_LAST_REQUEST_SECONDS = 0.25
 
 
 class Stream(Generic[R]):
@@ -46,11 +48,18 @@ class Stream(Generic[R]):
         self._call.cancel()
         self._writer.cancel()
 
+    def time_out(self, last: Message) -> None:
+        """Sends a last request, and then fails `read` as if its timeout had passed, even if the server refuses it."""
+        if not self._cancelled:
+            self._cancelled = True
+            self.send(last)
+            asyncio.get_running_loop().call_later(_LAST_REQUEST_SECONDS, self.cancel)
+
     async def read(self, timeout: float | None = None) -> R:
         timer = None if timeout is None else asyncio.get_running_loop().call_later(timeout, self.cancel)
         try:
             response = await self._call.read()
-        except asyncio.CancelledError:
+        except (asyncio.CancelledError, grpc.aio.AioRpcError):
             if self._cancelled:
                 raise unavailable("the node has stopped responding") from None
             raise

@@ -45,6 +45,8 @@ class AsyncConsumer:
         self._request = pb.SubscribeRequest(topic=topic, consumer_group=group, start=_position(start))
         self._buffer: deque[tuple[Message, _Position]] = deque()
         self._arrived, self._taken = asyncio.Event(), asyncio.Event()
+        self._caller_idle = asyncio.Event()
+        self._caller_idle.set()
         self._current: _Position | None = None
         self._uncommitted: dict[int, _Position] = {}
         self._revoked: dict[int, tuple[LogStream, pb.Revoked]] = {}  # Partitions that wait for the current message.
@@ -58,6 +60,7 @@ class AsyncConsumer:
         return self
 
     async def __anext__(self) -> Message:
+        self._caller_idle.set()
         self._mark_processed()
         self._start_handovers()
         await asyncio.sleep(0)  # Commits and revocations must also proceed if the caller never waits.
@@ -67,6 +70,7 @@ class AsyncConsumer:
                 if self._current.stream:
                     self._current.stream.return_credit(message.payload)
                 self._taken.set()
+                self._caller_idle.clear()
                 return message
             if self._failure:
                 raise self._failure
@@ -169,6 +173,8 @@ class AsyncConsumer:
                 except MqError as error:
                     self._buffer.clear()
                     await reconnects.pause_or_raise(error)
+                    # Rejoining sooner would repeat the current message, and give a hung consumer its partitions back.
+                    await self._caller_idle.wait()
                     if self._committer:
                         await self._commit_or_warn()  # The next stream starts at the committed offsets.
         except Exception as error:

@@ -58,8 +58,8 @@ def _channel_credentials(tls: Tls | bool) -> object:
 def _text(name: str, value: object) -> str:
     if isinstance(value, (bytes, bytearray)):
         return value.decode()
-    # Configuration files turn digits into numbers, and frameworks have lazy strings.
-    if not hasattr(value, "encode") and type(value) is not int:
+    # Configuration files turn digits into numbers, and frameworks wrap secrets in objects that define their text.
+    if type(value).__str__ is object.__str__ and type(value) is not int:
         raise TypeError(f"{name} must be a string or bytes, but has the type {type(value).__name__}")
     return f"{value}"
 

@@ -212,7 +212,7 @@ class AsyncWorker:
         now = monotonic()
         self._pauses.tick(now)
         if self._stream and self._pauses.silence > self._silence_max:
-            self._stream.cancel()
+            self._stream.time_out(pb.ConsumeRequest(detach=pb.Detach()))
         if self._prefetch.release_surplus(self._concurrency - len(self._running), now) and self._stream:
             self._stream.send(pb.ConsumeRequest(credit=pb.Credit(revoke=True)))
         self._leases.queue_due(now)

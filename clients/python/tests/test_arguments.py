@@ -2,9 +2,10 @@ import pickle
 import unittest
 from datetime import date
 from typing import Any
+from unittest.mock import patch
 
 import mq_client
-from mq_client import Client, MqError, Reject, Retry
+from mq_client import Client, MqError, Reject, Retry, _proto as pb
 from mq_client._credentials import Credentials
 
 
@@ -13,6 +14,14 @@ class ArgumentsTest(unittest.TestCase):
         cases: Any = [({"token": b"abc"}, "Bearer abc"), ({"user": b"a", "password": b"b"}, "Basic YTpi")]
         for options, header in cases:
             self.assertEqual(Credentials([], options)._header, header)
+
+    def test_password_may_be_an_object_that_defines_its_text(self) -> None:
+        class Secret:
+            def __str__(self) -> str:
+                return "b"
+
+        options: Any = {"user": "a", "password": Secret()}
+        self.assertEqual(Credentials([], options)._header, "Basic YTpi")
 
     def test_invalid_client_option_is_named(self) -> None:
         async def token() -> None:
@@ -51,6 +60,11 @@ class ArgumentsTest(unittest.TestCase):
         for name, call in cases:
             with self.subTest(name), self.assertRaisesRegex((TypeError, ValueError), name):
                 call()
+
+    def test_setting_that_an_old_server_ignores_is_reported(self) -> None:
+        with patch("mq_client._connection.Connection.call", return_value=pb.GroupSettings()), Client() as client:
+            client.alter_group("g", lease=5)
+            self.assertRaisesRegex(MqError, "ignored time_limit", client.alter_group, "g", time_limit=5)
 
     def test_every_exception_survives_pickling(self) -> None:
         errors: list[Exception] = [Retry("busy", delay=5), Retry(reason="busy", delay=0), Reject("malformed")]

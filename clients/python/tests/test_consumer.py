@@ -3,7 +3,7 @@ import unittest
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, nullcontext
 from typing import Any
-from unittest.mock import AsyncMock, Mock
+from unittest.mock import AsyncMock, Mock, patch
 
 from mq_client import AsyncConsumer, _proto as pb
 from mq_client._errors import unavailable
@@ -56,6 +56,9 @@ class ConsumerTest(unittest.IsolatedAsyncioTestCase):
 
             yield Mock(read=read)
 
-        with self.assertLogs("mq_client"):
+        with patch("mq_client._retry.Reconnects.pause_or_raise"):
             async with AsyncConsumer(old_server(stream, call), "t", "g") as consumer:
-                self.assertEqual([(await anext(consumer)).offset, (await anext(consumer)).offset], [0, 1])
+                for offset in range(2):
+                    self.assertEqual((await anext(consumer)).offset, offset)
+                    for _ in range(20):  # The stream ends while the message is being processed.
+                        await asyncio.sleep(0)

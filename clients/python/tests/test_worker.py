@@ -23,7 +23,7 @@ ACTIONS = {getattr(pb.Settlement, name): name for name in ("ACK", "NACK", "RELEA
 class FakeConnection:
     """Also acts as its streams."""
 
-    timeout = unwritten = cancellations = 0
+    timeout = unwritten = 0
 
     def __init__(self) -> None:
         self.responses: asyncio.Queue[pb.ConsumeResponse | None] = asyncio.Queue()
@@ -37,8 +37,8 @@ class FakeConnection:
     def send(self, request: pb.ConsumeRequest) -> None:
         self.sent += [f"{ACTIONS[each.action]} {each.token}" for each in request.settle.settlements]
 
-    def cancel(self) -> None:
-        self.cancellations += 1
+    def time_out(self, last: pb.ConsumeRequest) -> None:
+        self.sent.append(str(last.WhichOneof("request")))
         self.responses.put_nowait(None)
 
     async def read(self, *_: object) -> pb.ConsumeResponse:
@@ -140,9 +140,9 @@ class WorkerTest(unittest.IsolatedAsyncioTestCase):
     async def test_silence_ends_the_stream_but_a_pause_does_not(self) -> None:
         await self.start()
         await self.check_at(20)
-        self.assertEqual(self.server.cancellations, 0)
+        self.assertNotIn("detach", self.server.sent)
         await self.check_at(*range(21, 32))
-        self.assertTrue(self.server.cancellations)
+        self.assertIn("detach", self.server.sent)
 
     async def test_job_that_arrived_during_a_long_pause_is_released(self) -> None:
         await self.start()
