@@ -1,6 +1,8 @@
 package io.mq.core.backlog;
 
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.LeaseCommand.Choice;
+import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.message.RetryPolicy;
 import java.util.ArrayList;
@@ -8,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Selects the messages to lease to one member. It takes the messages that the demand names, or else the oldest
@@ -26,10 +29,16 @@ final class LeaseSelection {
         this.countMax = Math.min(demand.messagesMax(), allowance);
     }
 
-    static List<Slot> from(Slots slots, LeaseDemand demand, RetryPolicy retries, int allowance) {
+    static List<Slot> from(Slots slots, LeaseDemand demand, RetryPolicy retries, int allowance, int level) {
         LeaseSelection pick = new LeaseSelection(demand, retries, allowance);
         if (!demand.choices().isEmpty()) {
-            pick.addChoices(slots);
+            // A consumer that has reconnected holds leases under several member ids.
+            Lease own = demand.lease();
+            pick.addChoices(
+                    slots,
+                    held -> held.memberId() == own.memberId()
+                            || (level >= FeatureLevels.RELEASE_0_6
+                                    && held.consumerId().equals(own.consumerId())));
             return pick.picked;
         }
         Slot ready = slots.first(Status.READY);
@@ -42,28 +51,27 @@ final class LeaseSelection {
         return pick.picked;
     }
 
-    private void addChoices(Slots slots) {
+    private void addChoices(Slots slots, Predicate<Lease> isOwn) {
         Set<Slot> added = new HashSet<>();
         for (Choice choice : demand.choices()) {
             Slot slot = slots.find(choice.offset());
             boolean isAvailable = slot != null
-                    && (slot.status == Status.READY || follows(slot, slots.find(choice.predecessor()), added));
+                    && (slot.status == Status.READY || follows(slot, slots.find(choice.predecessor()), added, isOwn));
             if (isAvailable && added.add(slot) && !tryAdd(slot)) {
                 return;
             }
         }
     }
 
-    private boolean follows(Slot slot, Slot predecessor, Set<Slot> added) {
+    private static boolean follows(Slot slot, Slot predecessor, Set<Slot> added, Predicate<Lease> isOwn) {
         return slot.status == Status.BLOCKED
                 && predecessor != null
                 && predecessor.nextOfKey == slot
-                && (added.contains(predecessor)
-                        || isHeldBy(predecessor, demand.lease().memberId()));
+                && (added.contains(predecessor) || isHeld(predecessor, isOwn));
     }
 
-    static boolean isHeldBy(Slot slot, long memberId) {
-        return slot.status == Status.LEASED && slot.hold.lease().memberId() == memberId;
+    static boolean isHeld(Slot slot, Predicate<Lease> isOwn) {
+        return slot.status == Status.LEASED && isOwn.test(slot.hold.lease());
     }
 
     /**

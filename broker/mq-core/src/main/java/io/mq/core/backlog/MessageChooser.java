@@ -1,6 +1,7 @@
 package io.mq.core.backlog;
 
 import io.mq.core.command.queue.LeaseCommand.Choice;
+import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.message.RetryPolicy;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,8 +32,8 @@ public final class MessageChooser {
     private final Set<Slot> taken = new HashSet<>();
     private final boolean hasKeys;
 
-    /** For each member, the last message that it holds of each key with waiting messages. Null until needed. */
-    private Map<Long, List<Slot>> lastHeldByMember;
+    /** For each consumer id, the last message that it holds of each key with waiting messages. Null until needed. */
+    private Map<String, List<Slot>> lastHeldByConsumer;
 
     /** Why no further message was chosen. */
     public enum Stop {
@@ -115,22 +117,28 @@ public final class MessageChooser {
 
     /**
      * @param matches the messages that the member wants, in the order in which it wants them
-     * @param continuesHeldKeys whether the member takes the successors of messages that it already holds
+     * @param isOwn tests whether the member holds a lease; empty unless it takes the successors of its messages
      */
     public Result choose(
             LeaseDemand demand,
             RetryPolicy retries,
             RankedOffsets matches,
             KeyAffinity affinity,
-            boolean continuesHeldKeys,
+            Optional<Predicate<Lease>> isOwn,
             RankLimits ranks) {
         LeaseSelection limits = new LeaseSelection(demand, retries, Integer.MAX_VALUE);
         List<Choice> choices = new ArrayList<>();
         Map<Long, Long> keys = new LinkedHashMap<>();
         // Maps the position of each blocked message that the member could take to its predecessor's offset.
         NavigableMap<Long, Long> successors = new TreeMap<>();
-        if (continuesHeldKeys) {
-            lastHeldBy(demand.lease().memberId()).forEach(held -> addSuccessor(held, matches, successors));
+        if (isOwn.isPresent()) {
+            for (Slot last : lastHeldBy(demand.lease().consumerId())) {
+                // A key does not continue while a redriven or prepared message is at its head.
+                Slot head = order.firstOf(last.key).orElseThrow();
+                if (LeaseSelection.isHeld(last, isOwn.get()) && LeaseSelection.isHeld(head, isOwn.get())) {
+                    addSuccessor(last, matches, successors);
+                }
+            }
         }
         int newKeys = 0;
         OptionalInt firstRank = OptionalInt.empty();
@@ -212,25 +220,21 @@ public final class MessageChooser {
         return successor != null && successor.status == Status.BLOCKED ? successor : null;
     }
 
-    private List<Slot> lastHeldBy(long memberId) {
-        if (lastHeldByMember == null) {
-            lastHeldByMember = new HashMap<>();
+    private List<Slot> lastHeldBy(String consumerId) {
+        if (lastHeldByConsumer == null) {
+            lastHeldByConsumer = new HashMap<>();
             if (slots.count(Status.BLOCKED) > 0 || !firstArrivalByKey.isEmpty()) {
                 slots.from(Status.LEASED, 0)
                         .filter(slot -> successorOf(slot) != null)
                         .forEach(this::addLastHeld);
             }
         }
-        return lastHeldByMember.getOrDefault(memberId, List.of());
+        return lastHeldByConsumer.getOrDefault(consumerId, List.of());
     }
 
     private void addLastHeld(Slot slot) {
-        long memberId = slot.hold.lease().memberId();
-        // A key does not continue while a redriven or prepared message is at its head.
-        if (LeaseSelection.isHeldBy(order.firstOf(slot.key).orElseThrow(), memberId)) {
-            lastHeldByMember
-                    .computeIfAbsent(memberId, first -> new ArrayList<>())
-                    .add(slot);
-        }
+        lastHeldByConsumer
+                .computeIfAbsent(slot.hold.lease().consumerId(), first -> new ArrayList<>())
+                .add(slot);
     }
 }

@@ -57,7 +57,7 @@ final class Transitions {
     List<Granted> grant(LeaseDemand demand, LeaseCommand command) {
         RetryPolicy retries = command.retries();
         List<Slot> picked =
-                LeaseSelection.from(slots, demand, retries, circuitBreaker.allowance(retries, command.now()));
+                LeaseSelection.from(slots, demand, retries, circuitBreaker.allowance(retries, command.now()), level);
         Slot.Hold hold = new Slot.Hold(demand.lease(), demand.held() + picked.size(), 0);
         List<Granted> granted = new ArrayList<>(picked.size());
         for (Slot slot : picked) {

@@ -15,6 +15,7 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.RetryPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -123,9 +124,9 @@ class EarlyAdmissionTest {
         backlog.admitEarly(new AdmitEarlyCommand(QUEUE, 0, 10, List.of(), keyed));
 
         List<Choice> chosen = new ArrayList<>();
-        view.choose(
-                chooser -> chosen.addAll(chooser.choose(demand, RetryPolicy.DEFAULTS, matches, anyKey, true, anyRank)
-                        .choices()));
+        view.choose(chooser -> chosen.addAll(chooser.choose(
+                        demand, RetryPolicy.DEFAULTS, matches, anyKey, Optional.of(demand.lease()::equals), anyRank)
+                .choices()));
         assertThat(chosen).extracting(Choice::offset).containsExactly(11L);
     }
 }

@@ -21,6 +21,10 @@ class LeaseSelectionTest {
 
     /** Leases from a queue of three messages with the same key. */
     private List<Long> lease(long member, Choice... choices) {
+        return lease(member, "w" + member, choices);
+    }
+
+    private List<Long> lease(long member, String consumer, Choice... choices) {
         Admission admission = new Admission(
                 0,
                 3,
@@ -28,7 +32,7 @@ class LeaseSelectionTest {
                         .mapToObj(offset -> new Arrival(offset, 7, 1, 0, 0))
                         .toList());
         LeaseDemand demand =
-                new LeaseDemand(new Lease(member, member, "w", 1000), 10, 100, 0, true, true, List.of(choices));
+                new LeaseDemand(new Lease(member, member, consumer, 1000), 10, 100, 0, true, true, List.of(choices));
         return backlog
                 .lease(new LeaseCommand(backlog.id(), 0, RetryPolicy.DEFAULTS, admission, List.of(demand)))
                 .get(0)
@@ -45,5 +49,12 @@ class LeaseSelectionTest {
         assertThat(lease(2, head, new Choice(1, 0), new Choice(2, 1))).isEmpty();
         assertThat(lease(1, new Choice(2, 0), new Choice(9, 0))).isEmpty();
         assertThat(lease(1, new Choice(1, 0), new Choice(2, 1))).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void consumerContinuesItsKeyOnANewStream() {
+        lease(1, "w", new Choice(0, Choice.NO_PREDECESSOR));
+
+        assertThat(lease(2, "w", new Choice(1, 0))).containsExactly(1L);
     }
 }

@@ -325,7 +325,12 @@ final class LeasePlanner {
             KeyAffinity affinity =
                     index.owners.affinityOf(member, keyShares.getOrDefault(selection, Integer.MAX_VALUE));
             Result result = chooser.choose(
-                    demand, retries, index.matches, affinity, selection.hasKeyAffinity(), rankLimits(member));
+                    demand,
+                    retries,
+                    index.matches,
+                    affinity,
+                    selection.hasKeyAffinity() ? Optional.of(member::continues) : Optional.empty(),
+                    rankLimits(member));
             if (selection.isByPriority() && result.firstRank().isPresent()) {
                 lowestOffered = Math.min(lowestOffered, SelectionIndex.priorityOf(result.firstRank()));
             }

@@ -99,6 +99,11 @@ public abstract class Member {
         return false;
     }
 
+    /** Returns whether this member may get the messages that wait behind a lease because of their key. */
+    boolean continues(Lease lease) {
+        return lease.memberId() == id;
+    }
+
     abstract MemberCredit credit(Topic topic);
 
     abstract void leased(Topic topic, LeasedBatch.Share share);
