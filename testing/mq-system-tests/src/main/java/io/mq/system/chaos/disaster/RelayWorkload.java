@@ -62,8 +62,8 @@ final class RelayWorkload {
     /** The worker nacks one in this many messages once, so that snapshots contain gaps between acked messages. */
     private static final int NACK_ONE_IN = 20;
 
-    /** A queue counts as drained after this time without a delivery. It exceeds a lease plus the first backoff. */
-    private static final Duration QUIET_TIME = Duration.ofSeconds(5);
+    /** A queue counts as drained after this time without a delivery. It exceeds the 5 s that a lease lasts after a restart. */
+    private static final Duration QUIET_TIME = Duration.ofSeconds(7);
 
     private final DisasterLedger ledger = new DisasterLedger();
     private final String topic;
