@@ -1,12 +1,10 @@
 package io.mq.client;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
 import io.mq.client.internal.support.Arguments;
 import io.mq.client.internal.support.Errors;
-import io.mq.client.internal.support.Reasons;
 import io.mq.proto.ChangedMessages;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ExplainDeliveryRequest;
@@ -93,15 +91,7 @@ public final class QueueAdmin {
                     && !"messages".equals(why.metadata().get("field"))) {
                 throw why;
             }
-            throw new MqException(
-                    Status.Code.FAILED_PRECONDITION,
-                    Reasons.UPGRADE_UNFINISHED,
-                    "this server cannot find a message by its id; upgrade it to 0.6.0",
-                    false,
-                    false,
-                    Optional.empty(),
-                    Map.of(),
-                    why);
+            throw Errors.serverTooOld("cannot find a message by its id");
         });
     }
 

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.mq.client.internal.support.Times;
+import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
@@ -56,16 +57,25 @@ class WorkerLeasesTest {
     private volatile boolean isAnswering = true;
     private volatile boolean acceptsRevoke;
     private volatile int maxAttempts;
+    private volatile Duration heartbeatInterval = Duration.ZERO;
     private volatile StreamObserver<ConsumeResponse> stream;
     private QueueWorker worker;
 
     private final class Server extends MessageQueueServiceGrpc.MessageQueueServiceImplBase {
+        @Override
+        public void alterConsumerGroup(
+                AlterConsumerGroupRequest request, StreamObserver<io.mq.proto.GroupSettings> response) {
+            response.onNext(io.mq.proto.GroupSettings.getDefaultInstance());
+            response.onCompleted();
+        }
+
         @Override
         public StreamObserver<ConsumeRequest> consume(StreamObserver<ConsumeResponse> responses) {
             stream = responses;
             respond(ConsumeResponse.newBuilder()
                     .setReady(ConsumeReady.newBuilder()
                             .setAcceptsRevoke(acceptsRevoke)
+                            .setHeartbeatInterval(Times.toProto(heartbeatInterval))
                             .setMaxAttempts(maxAttempts)));
             return new StreamObserver<>() {
                 @Override
@@ -318,6 +328,30 @@ class WorkerLeasesTest {
     }
 
     @Test
+    void workerDetachesFromASilentServer() {
+        startJob(leased(1, 0));
+        heartbeatInterval = Duration.ofMillis(50);
+
+        disconnect();
+
+        awaitRequests("detach", "RENEW 0#1");
+    }
+
+    @Test
+    void timeLimitFailsOnAServerThatIgnoresIt() {
+        client.admin()
+                .alterGroup(
+                        "g",
+                        GroupSettings.QUEUE.withTimeLimit(Duration.ZERO).withDisconnectGrace(Duration.ofSeconds(2)))
+                .join();
+
+        assertThat(client.admin().alterGroup("g", GroupSettings.QUEUE.withTimeLimit(HOUR)))
+                .failsWithin(Duration.ofMinutes(1))
+                .withThrowableThat()
+                .withMessageContaining("upgrade it to 0.6.0");
+    }
+
+    @Test
     void holdReasonIsLoggedWhenItChanges() {
         work(config());
 
@@ -397,6 +431,8 @@ class WorkerLeasesTest {
                     request.getCredit().getRevoke()
                             ? "revoke"
                             : "credit " + request.getCredit().getMessages());
+        } else if (request.hasDetach()) {
+            requests.add("detach");
         } else if (request.hasDrain()) {
             respond(ConsumeResponse.newBuilder().setDrained(Drained.getDefaultInstance()));
         } else if (request.hasSettle()) {

@@ -9,6 +9,7 @@ import io.mq.proto.ConsumeCommit;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.Credit;
+import io.mq.proto.Detach;
 import io.mq.proto.Drain;
 import io.mq.proto.Position;
 import io.mq.proto.Release;
@@ -38,6 +39,7 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
 
     private final ClientCall<ConsumeRequest, Event> call;
     private final Owner owner;
+    private boolean isCancelled;
 
     private ConsumeCall(ClientCall<ConsumeRequest, Event> call, Owner owner) {
         this.call = call;
@@ -77,6 +79,15 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
                 ConsumeRequest.newBuilder().setDrain(Drain.getDefaultInstance()).build());
     }
 
+    /** Does nothing if the call has been cancelled. */
+    public void detach() {
+        if (!isCancelled) {
+            call.sendMessage(ConsumeRequest.newBuilder()
+                    .setDetach(Detach.getDefaultInstance())
+                    .build());
+        }
+    }
+
     public void release(TopicPartition partition, long generation) {
         call.sendMessage(ConsumeRequest.newBuilder()
                 .setRelease(Release.newBuilder()
@@ -101,6 +112,7 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
 
     @Override
     public void cancel(String why) {
+        isCancelled = true;
         call.cancel(why, null);
     }
 

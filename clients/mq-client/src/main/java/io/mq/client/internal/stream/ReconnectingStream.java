@@ -80,6 +80,11 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
         default void routeChanged(Runnable restart) {
             restart.run();
         }
+
+        /** Called for a call that the client gives up in favour of a new one. Decides when to cancel it. */
+        default void abandon(C call, Runnable cancel) {
+            cancel.run();
+        }
     }
 
     private final Connection connection;
@@ -203,7 +208,7 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
         C old = call;
         recordAbandonedCall();
         forget();
-        old.cancel(why);
+        owner.abandon(old, () -> old.cancel(why));
         callAfter(reconnect.next());
     }
 

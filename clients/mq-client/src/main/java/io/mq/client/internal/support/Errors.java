@@ -143,6 +143,16 @@ public final class Errors {
         return new MqException(code, reason, message, retryable, unknown, Optional.empty(), Map.of(), null);
     }
 
+    /** Creates the error for a server that lacks a feature of 0.6.0. */
+    public static MqException serverTooOld(String symptom) {
+        return clientError(
+                Code.FAILED_PRECONDITION,
+                Reasons.UPGRADE_UNFINISHED,
+                "this server " + symptom + "; upgrade it to 0.6.0",
+                false,
+                false);
+    }
+
     public static MqException closed(String what) {
         return clientError(Code.CANCELLED, MqException.CLIENT_CLOSED, what + " is closed", false, false);
     }

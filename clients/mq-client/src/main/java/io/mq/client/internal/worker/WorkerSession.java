@@ -53,6 +53,9 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     /** After a route change, a server that sends nothing for this long is idle or frozen. */
     private static final Duration FORMER_ROUTE_WAIT = Duration.ofMillis(500);
 
+    /** A cancellation discards the requests that gRPC has not written yet. */
+    private static final Duration DETACH_WAIT = Duration.ofMillis(250);
+
     final Connection connection;
     final ReconnectingStream<ConsumeCall> stream;
     final HeldLeases leases;
@@ -165,6 +168,17 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
                 restart.run();
             }
         });
+    }
+
+    /** Detaches the call first, because the server takes a bare cancellation for a crash, and shortens the leases. */
+    @Override
+    public void abandon(ConsumeCall call, Runnable cancel) {
+        if (leases.isEmpty()) {
+            cancel.run();
+        } else {
+            call.detach();
+            ClientLoop.Timer unused = connection.loop().after(DETACH_WAIT, cancel);
+        }
     }
 
     @Override
