@@ -128,6 +128,19 @@ class WorkerDisconnectTest {
     }
 
     @Test
+    void removalOfTheTimeLimitIsConfirmed() {
+        GroupSettings stored = leader.queue()
+                .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
+                        .setConsumerGroup("g")
+                        .setSettings(GroupSettings.newBuilder()
+                                .setAckMode(AckMode.QUEUE)
+                                .setTimeLimit(Times.toProto(Duration.ZERO)))
+                        .build());
+
+        assertThat(stored.hasDisconnectGrace()).isTrue();
+    }
+
+    @Test
     void silentWorkerKeepsItsLeasesAndGetsNoMore() throws Exception {
         try (FreezableProxy direct = FreezableProxy.to(leader.address());
                 FreezableProxy forwarded = FreezableProxy.to(follower.address())) {

@@ -210,7 +210,8 @@ public final class Admin {
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), request)
                 .thenApply(stored -> {
-                    if (settings.changesLeaseLimits() && !stored.hasDisconnectGrace()) {
+                    if (settings.timeLimit().or(settings::disconnectGrace).isPresent()
+                            && !stored.hasDisconnectGrace()) {
                         throw Errors.serverTooOld("ignores time_limit and disconnect_grace");
                     }
                     return new GroupSettings(stored);

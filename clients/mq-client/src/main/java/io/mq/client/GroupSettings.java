@@ -33,8 +33,6 @@ public final class GroupSettings {
         PARK_KEY
     }
 
-    private static final long DISCONNECT_GRACE_MILLIS_DEFAULT = 2000;
-
     private final io.mq.proto.GroupSettings proto;
 
     GroupSettings(io.mq.proto.GroupSettings proto) {
@@ -171,14 +169,6 @@ public final class GroupSettings {
 
     public Optional<Duration> timeLimit() {
         return Fields.optional(proto.hasTimeLimit(), Times.of(proto.getTimeLimit()));
-    }
-
-    /** Returns whether the time limit or the grace differs from its default. Only then does a server report them. */
-    boolean changesLeaseLimits() {
-        return timeLimit().filter(limit -> !limit.isZero()).isPresent()
-                || disconnectGrace()
-                        .filter(grace -> grace.toMillis() != DISCONNECT_GRACE_MILLIS_DEFAULT)
-                        .isPresent();
     }
 
     io.mq.proto.GroupSettings toProto() {

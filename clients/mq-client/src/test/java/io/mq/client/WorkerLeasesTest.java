@@ -339,11 +339,7 @@ class WorkerLeasesTest {
 
     @Test
     void timeLimitFailsOnAServerThatIgnoresIt() {
-        client.admin()
-                .alterGroup(
-                        "g",
-                        GroupSettings.QUEUE.withTimeLimit(Duration.ZERO).withDisconnectGrace(Duration.ofSeconds(2)))
-                .join();
+        client.admin().alterGroup("g", GroupSettings.QUEUE).join();
 
         assertThat(client.admin().alterGroup("g", GroupSettings.QUEUE.withTimeLimit(HOUR)))
                 .failsWithin(Duration.ofMinutes(1))

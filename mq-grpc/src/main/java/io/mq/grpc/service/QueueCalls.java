@@ -79,8 +79,9 @@ public final class QueueCalls {
                                 .alterGroup(
                                         request.getConsumerGroup(),
                                         GroupMessages.change(request.getSettings()),
-                                        request.getTopicsList()),
-                        GroupMessages::toProto));
+                                        request.getTopicsList())
+                                .thenApply(stored -> GroupMessages.altered(request.getSettings(), stored)),
+                        response -> response));
         methods.replace(
                 MessageQueueServiceGrpc.getPauseConsumerGroupMethod(),
                 unaryHandler(
