@@ -43,7 +43,11 @@ export default function OverviewPage() {
 }
 
 /** The place that mends it. */
-function remedy({ kind, group, topic }) {
+function remedy({ kind, group, topic, text }) {
+  // This problem has no kind of its own, because generated clients reject new values.
+  if (kind === 'node_problem' && text.includes('a schedule cannot publish')) {
+    return { label: 'Schedules', href: '#/schedules' };
+  }
   if (kind === 'dead_letters') {
     return { label: 'Dead letters', href: deadLettersAt({ group, topic }) };
   }

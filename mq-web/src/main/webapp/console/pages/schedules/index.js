@@ -2,22 +2,44 @@ import { api, path, withQuery } from '../../api/client.js';
 import { usePolled } from '../../api/polling.js';
 import { mayOnSome } from '../../api/rights.js';
 import { link } from '../../frame/router.js';
-import { Confirmation, Opener } from '../../ui/dialog.js';
+import { Confirmation, Dialog, Opener } from '../../ui/dialog.js';
 import { ActionButton } from '../../ui/form.js';
 import { time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { PAGE_SIZE, Pager, SearchBox } from '../../ui/list.js';
-import { Badge, Card, Empty, Heading, Loaded, Text } from '../../ui/parts.js';
+import { Badge, Card, Empty, Facts, Heading, Loaded, Text } from '../../ui/parts.js';
 import { buttons, Table } from '../../ui/table.js';
+import { Content } from '../messages/panel.js';
 import { Declare } from './declare.js';
 
 /**
  * @typedef {{topic: string, name: string, cron?: string, timeZone?: string, every?: string, paused: boolean,
- *   nextTimes: string[], lastDueAt?: string, problem?: string}} Schedule
+ *   nextTimes: string[], lastDueAt?: string, problem?: string, owner?: string, missed: string,
+ *   message?: object}} Schedule
  */
 
 /** @param {Schedule} schedule */
 const pathOf = ({ topic, name }) => path`schedules/${topic}/${name}`;
+
+/** @param {Schedule} schedule */
+function Details(schedule) {
+  const polled = usePolled(pathOf(schedule));
+  return html`
+    <${Dialog} title="Schedule ${schedule.name}">
+      <${Loaded} from=${polled}>${(/** @type {Schedule} */ { topic, owner, missed, message }) => {
+        const facts = {
+          'Owner': owner && html`<${Text} value=${owner} />`,
+          'Missed occurrences': missed === 'one' ? 'Publish the latest' : 'Publish none',
+        };
+        return html`
+          <div class="stack">
+            ${message
+              ? html`<${Content} topic=${topic} message=${message} facts=${facts} />`
+              : html`<${Facts} of=${facts} /><p>To see the message, you need permission to consume the topic.</p>`}
+          </div>`;
+      }}<//>
+    <//>`;
+}
 
 /** @param {Schedule} schedule */
 const Run = schedule => html`
@@ -38,10 +60,16 @@ function actions(schedule) {
   const { name, paused } = schedule;
   const verb = paused ? 'Resume' : 'Pause';
   const toggle = () => api.post(`${pathOf(schedule)}/${verb.toLowerCase()}`).then(() => `${verb}d ${name}`);
+  const mayPublish = mayOnSome('topic', 'publish');
+  const mayControl = mayPublish || mayOnSome('topic', 'alter');
   return html`
-    <${ActionButton} class="small" aria-label="${verb} ${name}" action=${toggle}>${verb}<//>
-    <${Opener} class="small" aria-label="Run now: ${name}" dialog=${Run} with=${schedule}>Run now<//>
-    <${Opener} class="small" aria-label="Delete ${name}" dialog=${Delete} with=${schedule}>Delete<//>`;
+    <${Opener} class="small" aria-label="Details of ${name}" dialog=${Details} with=${schedule}>Details<//>
+    ${mayControl && html`
+      <${ActionButton} class="small" aria-label="${verb} ${name}" action=${toggle}>${verb}<//>`}
+    ${mayPublish && html`
+      <${Opener} class="small" aria-label="Run now: ${name}" dialog=${Run} with=${schedule}>Run now<//>`}
+    ${mayControl && html`
+      <${Opener} class="small" aria-label="Delete ${name}" dialog=${Delete} with=${schedule}>Delete<//>`}`;
 }
 
 /** @param {Schedule} schedule */
@@ -64,6 +92,7 @@ const COLUMNS = [
   { label: 'Repeats', look: 'minor short', cell: timing },
   { label: 'Next, in your time zone', look: 'prose', cell: outlook },
   { label: 'Last', look: 'minor', cell: (/** @type {Schedule} */ { lastDueAt }) => time(lastDueAt) },
+  buttons(actions),
 ];
 
 /** @param {{query: Record<string, string>}} properties */
@@ -82,8 +111,7 @@ export default function SchedulesPage({ query }) {
     <div class="bar"><${SearchBox} label="Name starts with" query=${query} /></div>
     <${Loaded} from=${polled}>${(/** @type {{schedules: Schedule[]}} */ list) => html`
       <${Card}>
-        <${Table} label="Schedules" columns=${[...COLUMNS, mayPublish && buttons(actions)]} rows=${list.schedules}
-                  rowKey=${pathOf} empty=${empty} />
+        <${Table} label="Schedules" columns=${COLUMNS} rows=${list.schedules} rowKey=${pathOf} empty=${empty} />
       <//>
       <${Pager} query=${query} list=${list} />`}
     <//>`;

@@ -43,9 +43,16 @@ final class ScheduleConsoleChecks {
 
     static void manageRepeating(Browser browser, Api api) throws IOException {
         api.createTopic("reports");
-        api.call("PUT", "schedules/reports/refresh", Map.of("every", "2h"));
+        api.call(
+                "PUT",
+                "schedules/reports/refresh",
+                Map.of("every", "2h", "encoding", "utf8", "payload", "all regions"));
+        browser.open("schedules")
+                .press("Details of refresh")
+                .sees("all regions")
+                .check("schedule-details");
 
-        browser.open("schedules").sees("Every 2h").press("New schedule");
+        browser.press("Close").sees("Every 2h").press("New schedule");
         browser.fill("Topic", "reports")
                 .fill("Name", "refresh")
                 .fill("Cron expression", "30 2 * * *")
