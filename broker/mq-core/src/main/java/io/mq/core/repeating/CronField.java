@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The fields of a cron expression. cron-utils parses their terms, but does not evaluate them: it mishandles steps when it
- * searches backwards, and {@code W} at the end of a month. Invalid text causes an {@link IllegalArgumentException}.
+ * The fields of a cron expression. cron-utils parses their terms, but does not evaluate them: it mishandles ranges that
+ * wrap, {@code L} in a list, and {@code 31W}. Invalid text causes an {@link IllegalArgumentException}.
  */
 enum CronField {
     SECOND(0, 59, "0-59"),
