@@ -27,11 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs schedules for the partitions of three shards while the catalog's leader is replaced. */
+/** Runs schedules for the partitions of three shards while the catalog's leader is replaced or cut off from the other shards. */
 @Tag("slow")
 class ScheduleFailoverTest {
 
@@ -50,8 +51,8 @@ class ScheduleFailoverTest {
         cluster.close();
     }
 
-    @Test
-    void everyTriggeredOccurrenceIsStoredOnce(@TempDir Path directory) throws IOException {
+    @BeforeEach
+    void startSchedules(@TempDir Path directory) {
         for (String node : running) {
             cluster.start(node, directory.resolve(node));
             cluster.node(node).broker().schedules().start((owner, topic) -> bytes -> {});
@@ -73,8 +74,24 @@ class ScheduleFailoverTest {
             call(broker -> broker.schedules().declare(request, new ScheduleOwner("", "")));
         }
         awaitOccurrenceOfEach();
+    }
 
-        String leader = await().atMost(LocalCluster.SOON).until(() -> cluster.leaderId(0), running::contains);
+    @Test
+    void shardThatCannotCommitDelaysOnlyItsOwnSchedules() {
+        cluster.dropProposals();
+
+        await().atMost(LocalCluster.SOON)
+                .until(() -> list().stream().anyMatch(each -> each.problem().isPresent()));
+
+        Instant from = Instant.now();
+        await().atMost(LocalCluster.SOON)
+                .until(() -> list().stream()
+                        .anyMatch(each -> each.lastDue().filter(from::isBefore).isPresent()));
+    }
+
+    @Test
+    void everyTriggeredOccurrenceIsStoredOnce() throws IOException {
+        String leader = leaderId();
         cluster.stop(leader);
         running.remove(leader);
         awaitOccurrenceOfEach();
@@ -87,12 +104,16 @@ class ScheduleFailoverTest {
                         .doesNotHaveDuplicates());
     }
 
+    private String leaderId() {
+        return await().atMost(LocalCluster.SOON)
+                .pollDelay(Duration.ZERO)
+                .until(() -> cluster.leaderId(0), running::contains);
+    }
+
     private void awaitOccurrenceOfEach() {
         Instant from = Instant.now();
         await().atMost(LocalCluster.SOON).until(() -> {
-            List<ScheduleDescription> all = call(broker ->
-                            broker.schedules().list(Optional.empty(), topic -> true, new Page.Request("", "", 0)))
-                    .items();
+            List<ScheduleDescription> all = list();
             all.forEach(each -> each.lastDue().ifPresent(due -> triggered.add(each.name() + "@" + due.toEpochMilli())));
             return all.stream()
                             .filter(each ->
@@ -100,6 +121,11 @@ class ScheduleFailoverTest {
                             .count()
                     == SCHEDULES;
         });
+    }
+
+    private List<ScheduleDescription> list() {
+        return call(broker -> broker.schedules().list(Optional.empty(), topic -> true, new Page.Request("", "", 0)))
+                .items();
     }
 
     private List<String> stored(int partition) {
@@ -115,9 +141,6 @@ class ScheduleFailoverTest {
         return await().atMost(LocalCluster.SOON)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptionsMatching(failure -> Failures.cause(failure) instanceof BrokerException)
-                .until(
-                        () -> request.apply(cluster.node(running.get(0)).broker())
-                                .join(),
-                        result -> true);
+                .until(() -> request.apply(cluster.node(leaderId()).broker()).join(), result -> true);
     }
 }

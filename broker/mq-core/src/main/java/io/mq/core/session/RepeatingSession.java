@@ -12,11 +12,12 @@ import io.mq.core.broker.schedule.ScheduleRequest;
 import io.mq.core.broker.schedule.Schedules;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.message.Names;
+import io.mq.core.message.ScheduleOwner;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The part of a {@link Session} that manages repeating schedules. Every change needs {@code publish} on the topic. */
+/** The part of a {@link Session} that manages repeating schedules. */
 public final class RepeatingSession {
 
     private final Session session;
@@ -33,6 +34,7 @@ public final class RepeatingSession {
 
     /** Creates or changes a schedule, and makes the caller its owner. */
     public CompletableFuture<Declared> declare(ScheduleRequest request) {
+        requirePublish("declare", request.topic());
         return change(
                 "declare",
                 request.topic(),
@@ -68,6 +70,7 @@ public final class RepeatingSession {
 
     /** Publishes the schedule's message as the caller, even if the schedule is paused. Not idempotent. */
     public CompletableFuture<Published> runNow(String topic, String name) {
+        requirePublish("run", topic);
         return change("run", topic, name, () -> schedules.manualRun(topic, name).thenCompose(session::publish));
     }
 
@@ -75,9 +78,28 @@ public final class RepeatingSession {
         return change("delete", topic, name, () -> schedules.delete(topic, name));
     }
 
+    private void requirePublish(String verb, String topic) {
+        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic, verb + " a schedule");
+    }
+
+    /** Allows a change with {@code alter} on the topic, or with {@code publish} unless another user owns the schedule. */
     private <T> CompletableFuture<T> change(
             String verb, String topic, String name, Supplier<CompletableFuture<T>> change) {
-        authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic, verb + " a schedule");
+        if (authorizer.allows(Operation.ALTER, Kind.TOPIC, topic)) {
+            return audited(verb, topic, name, change);
+        }
+        requirePublish(verb, topic);
+        return schedules.findOwner(topic, name).thenCompose(found -> {
+            String owner = found.map(ScheduleOwner::user).orElse("");
+            if (!owner.isEmpty() && !owner.equals(session.userName())) {
+                authorizer.require(Operation.ALTER, Kind.TOPIC, topic, verb + " a schedule that another user owns");
+            }
+            return audited(verb, topic, name, change);
+        });
+    }
+
+    private <T> CompletableFuture<T> audited(
+            String verb, String topic, String name, Supplier<CompletableFuture<T>> change) {
         // Keeps arbitrary input out of the audit log.
         Names.requireValid("name", name, Names.CHARS_MAX);
         return session.trail()

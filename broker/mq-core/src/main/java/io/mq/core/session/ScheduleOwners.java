@@ -90,6 +90,7 @@ final class ScheduleOwners implements OwnerAccess {
     private static BrokerException refusal(String cause) {
         return BrokerException.of(
                 Reason.PERMISSION_DENIED,
-                cause + "; declare the schedule again as a user who may publish, or delete it");
+                cause
+                        + "; declare the schedule again, as its owner or as a user who may alter the topic, or delete it");
     }
 }

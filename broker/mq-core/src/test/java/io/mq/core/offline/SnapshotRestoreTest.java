@@ -20,6 +20,7 @@ import io.mq.core.broker.SignInGuard;
 import io.mq.core.broker.backup.SnapshotJobs;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.publish.ProducerOpenRequest;
+import io.mq.core.broker.schedule.ScheduleRequest;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.config.Configuration;
@@ -30,7 +31,10 @@ import io.mq.core.file.NioDisk;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.Due;
+import io.mq.core.message.MissedPolicy;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.ScheduleOwner;
+import io.mq.core.message.Timing;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.MemoryObjectStore;
@@ -240,6 +244,36 @@ class SnapshotRestoreTest {
 
         assertThat(node.fetch("t", 0, 0)).containsExactly("promised");
         assertThat(printed()).contains("mq transaction list");
+    }
+
+    @Test
+    void scheduleIsRestoredAndContinues(@TempDir Path directory) throws IOException {
+        store.objects.clear();
+        try (BrokerFixture original =
+                SampleSnapshot.node(directory, new NioDisk()).withObjectStore(store)) {
+            Broker broker = original.start();
+            original.create("t", 1);
+            var request =
+                    new ScheduleRequest("t", "s", Timing.cron("@hourly", ""), MissedPolicy.ONE, Records.record("tick"));
+            broker.schedules().declare(request, new ScheduleOwner("", "")).join();
+            original.passTime(Duration.ofHours(1));
+            broker.schedules().start((owner, topic) -> bytes -> {});
+            await().until(() -> broker.schedules().statistics().published() == 1);
+            SampleSnapshot.snapshot(broker);
+        }
+
+        restore("");
+        node.passTime(Duration.ofHours(5));
+        node.start().schedules().start((owner, topic) -> bytes -> {});
+
+        await().untilAsserted(() -> assertThat(node.broker()
+                        .reader()
+                        .fetch("t", 0, 0, 10, 1000, Duration.ZERO)
+                        .join()
+                        .messages())
+                .map(message ->
+                        Instant.ofEpochMilli(Long.parseLong(message.record().lastHeaderValue("mq.schedule.due"))))
+                .containsExactly(Instant.parse("2026-01-01T01:00:00Z"), Instant.parse("2026-01-01T05:00:00Z")));
     }
 
     @Test

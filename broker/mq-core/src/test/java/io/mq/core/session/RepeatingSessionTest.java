@@ -12,16 +12,21 @@ import io.mq.core.access.Permission;
 import io.mq.core.access.Quota;
 import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Subject;
+import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.schedule.Declared;
 import io.mq.core.broker.schedule.Declared.Outcome;
 import io.mq.core.broker.schedule.ScheduleDescription;
 import io.mq.core.broker.schedule.ScheduleRequest;
 import io.mq.core.broker.schedule.ScheduleStatistics;
 import io.mq.core.broker.topic.Page;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Claim;
 import io.mq.core.message.MissedPolicy;
+import io.mq.core.message.ScheduleOwner;
 import io.mq.core.message.Timing;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.queue.maintenance.PurgeOptions;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.state.schedule.ScheduleState;
 import java.io.IOException;
@@ -31,6 +36,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -44,6 +50,7 @@ class RepeatingSessionTest extends SessionFixture {
     private static final Timing MINUTELY = Timing.every(Duration.ofMinutes(1));
     private static final Record TICK = Records.record("tick");
     private static final long DAY = 86_400;
+    private static final String MASTER_KEY = "0123456789abcdef".repeat(4);
 
     private final Instant start = now;
 
@@ -90,10 +97,14 @@ class RepeatingSessionTest extends SessionFixture {
     }
 
     private List<Record> stored(int partition) {
+        return stored(partition, 0);
+    }
+
+    private List<Record> stored(int partition, long offset) {
         return fixture
                 .broker()
                 .reader()
-                .fetch("news", partition, 0, 10_000, 1 << 24, Duration.ZERO)
+                .fetch("news", partition, offset, 10_000, 1 << 24, Duration.ZERO)
                 .join()
                 .messages()
                 .stream()
@@ -101,12 +112,14 @@ class RepeatingSessionTest extends SessionFixture {
                 .toList();
     }
 
+    private long dueSeconds(Record record) {
+        return (Long.parseLong(record.lastHeaderValue("mq.schedule.due")) - start.toEpochMilli()) / 1000;
+    }
+
     private void awaitDue(String name, long... seconds) {
         await().untilAsserted(() -> assertThat(stored(0).stream()
                         .filter(record -> name.equals(record.lastHeaderValue("mq.schedule")))
-                        .mapToLong(record ->
-                                (Long.parseLong(record.lastHeaderValue("mq.schedule.due")) - start.toEpochMilli())
-                                        / 1000)
+                        .mapToLong(this::dueSeconds)
                         .toArray())
                 .containsExactly(seconds));
     }
@@ -213,9 +226,9 @@ class RepeatingSessionTest extends SessionFixture {
         awaitProblem("s", "'ann' may no longer publish");
         fixture.passNanoTime(Duration.ofSeconds(6));
         setClock(60);
-        await().untilAsserted(
-                        () -> assertThat(fixture.broker().status().health().problems())
-                                .anyMatch(problem -> problem.contains("'s' of topic 'news'")));
+        await().untilAsserted(() -> assertThat(
+                        fixture.broker().status().health().problems())
+                .anyMatch(problem -> problem.contains("a schedule cannot publish: 's' of topic 'news'")));
         assertThat(get("s").lastDue()).isEmpty();
 
         assertThat(declare(admin, "s").schedule().owner()).isEqualTo("admin");
@@ -292,6 +305,95 @@ class RepeatingSessionTest extends SessionFixture {
     }
 
     @Test
+    void anotherUsersScheduleNeedsAlter() {
+        Session ann = user("ann", "publisher");
+        Session bob = user("bob", "publisher");
+        declare(admin.with(Authorizer.ALLOW_ALL), "s");
+        assertThat(declare(ann, "s").schedule().owner()).isEqualTo("ann");
+        ann.repeating().pause("news", "s").join();
+
+        assertRefused(Reason.PERMISSION_DENIED, () -> declare(bob, "s"));
+        RepeatingSession other = bob.repeating();
+        List.of(
+                        other.pause("news", "s"),
+                        other.resume("news", "s"),
+                        other.runNow("news", "s"),
+                        other.delete("news", "s"))
+                .forEach(call -> assertRefused(Reason.PERMISSION_DENIED, call::join));
+
+        allow("bob", "alter topic:news");
+        assertThat(declare(bob, "s").schedule().owner()).isEqualTo("bob");
+    }
+
+    @Test
+    void operatorControlsSchedulesButPublishesNothing() {
+        declare(admin, "s");
+        Session operator = user("olga", "operator");
+
+        assertRefused(Reason.PERMISSION_DENIED, () -> declare(operator, "s"));
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> operator.repeating().runNow("news", "s").join());
+        assertThat(operator.repeating().pause("news", "s").join().isPaused()).isTrue();
+        assertThat(operator.repeating().resume("news", "s").join().owner()).isEqualTo("admin");
+        operator.repeating().delete("news", "s").join();
+    }
+
+    @Test
+    void unreadableScheduleDoesNotHoldUpOthers() {
+        var request = new ScheduleRequest("news", "broken", MINUTELY, MissedPolicy.ONE, TICK);
+        fixture.broker()
+                .schedules()
+                .declare(request, new ScheduleOwner("ann", "unreadable"))
+                .join();
+        declare(admin, "s");
+
+        setClock(60);
+
+        awaitDue("s", 60);
+        awaitProblem("broken", "declare the schedule again");
+    }
+
+    @Test
+    void purgeNeitherEndsAScheduleNorRepeatsItsOccurrence() throws IOException {
+        declare(admin, "s");
+        setClock(60);
+        awaitDue("s", 60);
+
+        admin.purges()
+                .topic("news", OptionalInt.empty(), StartPosition.LATEST, new PurgeOptions(false, Optional.empty()))
+                .join();
+        restartAt(120);
+
+        await().untilAsserted(
+                        () -> assertThat(stored(0, 1)).map(this::dueSeconds).containsExactly(120L));
+    }
+
+    @Test
+    void schedulesEndWithAShreddedOrTemporaryTopic() throws IOException {
+        fixture.set("mq.encryption.master-key", MASTER_KEY + ",spare " + "02".repeat(32));
+        restartAt(0);
+        admin.connections().open(1, false).join();
+        Claim replies = admin.connections()
+                .acquire(ClaimRequest.of(1, 2, Claim.Kind.TEMPORARY_QUEUE, "", "", "", 0))
+                .join();
+        admin.repeating()
+                .declare(new ScheduleRequest(replies.name(), "s", MINUTELY, MissedPolicy.ONE, TICK))
+                .join();
+        declare(admin, "s");
+        setClock(60);
+        awaitDue("s", 60);
+
+        admin.shredTopic("news").join();
+        admin.connections().close(1).join();
+
+        await().until(() -> statistics().active() + statistics().failing() == 0);
+        fixture.close();
+        assertThat(fixture.store().load().rows(ScheduleState.DECLARED)).isEmpty();
+        assertThat(fixture.store().load().rows(ScheduleState.PROGRESS)).isEmpty();
+    }
+
+    @Test
     void keyFollowsAddedPartitionsAndManualRunsAreMarked() {
         Record keyed = TICK.withKey(Optional.of(StandardCharsets.UTF_8.encode("key")));
         declare(admin, "s", MINUTELY, keyed);
@@ -350,7 +452,7 @@ class RepeatingSessionTest extends SessionFixture {
     @Test
     void oldAndNewMessagesAreEncryptedWithTheTopicsKey() throws IOException {
         declare(admin, "old");
-        fixture.set("mq.encryption.master-key", "0123456789abcdef".repeat(4)).set("mq.checkpoint.interval", "200ms");
+        fixture.set("mq.encryption.master-key", MASTER_KEY).set("mq.checkpoint.interval", "200ms");
         restartAt(0);
         declare(admin, "new");
 

@@ -251,6 +251,9 @@ final class ScheduleRunner {
                     triggerIfDue(topic, stored);
                 } catch (BrokerException e) {
                     fail(topic, stored, e.getMessage());
+                } catch (RuntimeException e) {
+                    // The other schedules must not wait for this one.
+                    fail(topic, stored, "it cannot be evaluated (" + e + "); declare the schedule again");
                 }
             }
         }

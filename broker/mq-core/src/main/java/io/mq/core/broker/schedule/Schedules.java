@@ -116,6 +116,14 @@ public final class Schedules {
                 .thenApply(isNew -> isNew ? Outcome.CREATED : Outcome.UPDATED);
     }
 
+    public CompletableFuture<Optional<ScheduleOwner>> findOwner(String topicName, String name) {
+        return withKey(
+                topicName,
+                name,
+                (topic, key) -> CompletableFuture.completedFuture(
+                        state.find(key).map(stored -> stored.declared().owner())));
+    }
+
     /** @param showsMessage decides by the schedule's owner whether the result has the message */
     public CompletableFuture<ScheduleDescription> get(
             String topicName, String name, Predicate<ScheduleOwner> showsMessage) {
