@@ -109,7 +109,7 @@ public final class QueueCalls {
                         BacklogMessages::changed));
         methods.replace(
                 MessageQueueServiceGrpc.getSkipMessagesMethod(),
-                unaryHandler(QueueCalls::skip, Function.<ChangedMessages>identity()));
+                unaryHandler(this::skip, Function.<ChangedMessages>identity()));
         methods.replace(
                 MessageQueueServiceGrpc.getEditMessageMethod(),
                 unaryHandler(QueueCalls::edit, BacklogMessages::toProto));
@@ -208,22 +208,24 @@ public final class QueueCalls {
                 : session.queues().explain(request.getTopic(), group, place);
     }
 
-    private static CompletableFuture<ChangedMessages> skip(Session session, QueuedMessages request) {
+    private CompletableFuture<ChangedMessages> skip(Session session, QueuedMessages request) {
         String group = request.getConsumerGroup();
         if (!request.hasId()) {
             return session.queues()
                     .skip(request.getTopic(), group, BacklogMessages.places(request.getMessagesList()))
-                    .thenApply(BacklogMessages::changed);
+                    .thenApplyAsync(BacklogMessages::changed, responses.loop());
         }
         if (request.getMessagesCount() > 0) {
             throw Bounds.invalid("id", "cannot be combined with messages");
         }
         return session.queues()
                 .cancel(request.getTopic(), group, request.getId())
-                .thenApply(result -> ChangedMessages.newBuilder()
-                        .setChanged(result.changed())
-                        .setCancelled(result.isCancelled())
-                        .build());
+                .thenApplyAsync(
+                        result -> ChangedMessages.newBuilder()
+                                .setChanged(result.changed())
+                                .setCancelled(result.isCancelled())
+                                .build(),
+                        responses.loop());
     }
 
     private static CompletableFuture<ListedMessage> edit(Session session, EditMessageRequest request) {
