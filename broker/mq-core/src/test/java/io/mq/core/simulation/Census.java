@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -81,6 +82,16 @@ final class Census {
                 }
             }
         });
+    }
+
+    /** Returns empty for a segment of a side log or of another topic. */
+    static OptionalInt partitionOf(Path segment, int topicId) {
+        Matcher name = SEGMENT.matcher(segment.toString());
+        return name.matches()
+                        && Integer.parseInt(name.group(1)) == topicId
+                        && !name.group(2).contains(".")
+                ? OptionalInt.of(Integer.parseInt(name.group(2)))
+                : OptionalInt.empty();
     }
 
     static List<Path> segmentFiles(SimulatedDisk disk) {

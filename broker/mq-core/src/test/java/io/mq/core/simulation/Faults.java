@@ -139,12 +139,21 @@ final class Faults {
                 .ifPresent(segment -> inflict(true, () -> {
                     Path index = Path.of(segment.toString().replace(".log", scenario.oneOf(".index", ".timeindex")));
                     Path file = scenario.chance(15) && disk.exists(index) ? index : segment;
-                    boolean isActive = segments.stream()
-                            .noneMatch(other -> other.startsWith(segment.getParent()) && other.compareTo(segment) > 0);
+                    boolean isActive = isActive(segment);
+                    if (isActive && file.equals(segment)) {
+                        world.topics.forEach(topic -> Census.partitionOf(segment, topic.id())
+                                .ifPresent(
+                                        partition -> topic.activeSegmentDamaged(partition, () -> isActive(segment))));
+                    }
                     // No program can keep what it goes on writing to a deleted file.
                     damage(file.toString(), disk.content(file), !(isActive && machine.isRunning()))
                             .ifPresentOrElse(content -> disk.setContent(file, content), () -> disk.lose(file));
                 }));
+    }
+
+    private boolean isActive(Path segment) {
+        return Census.segmentFiles(machine.disk()).stream()
+                .noneMatch(other -> other.startsWith(segment.getParent()) && other.compareTo(segment) > 0);
     }
 
     void damageObject() {

@@ -2,21 +2,20 @@ package io.mq.core.simulation.model;
 
 import io.mq.core.simulation.model.ModelMessage.Presence;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A topic with its messages and groups. */
 public final class ModelTopic {
-    /** About as many small messages as lie between two index entries. */
-    private static final int HIDDEN_MAX = 100;
-
     /** An upper bound for what a message needs beyond its payload: key, headers, batch header and encryption. */
     private static final int OVERHEAD_BYTES = 200;
 
@@ -24,6 +23,7 @@ public final class ModelTopic {
     private final String name;
     private final long createdStamp;
     private final boolean isCompactable;
+    private final Map<Integer, BooleanSupplier> appendsBehindDamage = new HashMap<>();
     private final Map<Integer, ModelMessage> messages = new LinkedHashMap<>();
     private final List<NavigableMap<Long, ModelMessage>> logs = new ArrayList<>();
     private final List<ModelGroup> groups = new ArrayList<>();
@@ -58,9 +58,8 @@ public final class ModelTopic {
     public ModelMessage add(int partition, ModelMessage.Content content, long delayMillis) {
         ModelMessage message = new ModelMessage(this, partition, content, delayMillis);
         message.offsetMin = log(partition).isEmpty() ? 0 : log(partition).lastKey() + 1;
-        message.mayBeHidden = log(partition).descendingMap().values().stream()
-                .limit(HIDDEN_MAX)
-                .anyMatch(earlier -> earlier.mayBeDamaged);
+        message.mayBeHidden =
+                appendsBehindDamage.getOrDefault(partition, () -> false).getAsBoolean();
         messages.put(content.id(), message);
         return message;
     }
@@ -238,6 +237,11 @@ public final class ModelTopic {
                     || (left.isInSnapshot && !wasEverTiered());
             message.mayBeDestroyed |= !isSafe;
         });
+    }
+
+    /** Records a fault in the file to which a partition appends. */
+    public void activeSegmentDamaged(int partition, BooleanSupplier isStillActive) {
+        appendsBehindDamage.put(partition, isStillActive);
     }
 
     /** Records a fault in one of several local versions of an offset. A cleaning's input may now be the only copy. */
