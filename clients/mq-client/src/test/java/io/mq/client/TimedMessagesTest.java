@@ -51,7 +51,8 @@ class TimedMessagesTest extends WithRealBroker {
 
     @Test
     void everyKindOfSendReturnsAnIdForStatusAndCancellation() {
-        admin.alterGroup("ids", GroupSettings.NONE.withMaxAttempts(3)).join();
+        admin.alterGroup("ids", GroupSettings.NONE.withMaxAttempts(3), List.of(TOPIC))
+                .join();
         QueueAdmin queue = admin.queue(TOPIC, "ids");
         List<String> ids = new ArrayList<>();
         ids.add(producer.send(Message.of("plain")).join().id());

@@ -248,11 +248,19 @@ public final class Backlog {
                 new ArrayList<>(command.settlements().size());
         for (MessageSettlement settlement : command.settlements()) {
             states.add(
-                    settlement.action() == SettlementAction.CANCEL && !hasReadUnderLock(settlement.offset())
-                            ? Optional.of(skipUnread(settlement.offset()))
+                    settlement.action() == SettlementAction.CANCEL
+                            ? cancel(settlement, command)
                             : transitions.settle(settlement, command.now(), command.retries()));
         }
         return states;
+    }
+
+    private Optional<DeliveryState> cancel(MessageSettlement settlement, SettleCommand command) {
+        Optional<DeliveryState> state = hasReadUnderLock(settlement.offset())
+                ? transitions.settle(settlement, command.now(), command.retries())
+                : Optional.of(skipUnread(settlement.offset()));
+        state.ifPresent(skipped -> history.countCancellation());
+        return state;
     }
 
     private DeliveryState skipUnread(long offset) {
@@ -348,7 +356,7 @@ public final class Backlog {
     }
 
     public BacklogBypass bypass() {
-        return new BacklogBypass(this, order, early, history);
+        return new BacklogBypass(this, slots, order, early, history);
     }
 
     public BacklogPurge purge() {
@@ -689,7 +697,8 @@ public final class Backlog {
             history.pack(out);
             circuitBreaker.pack(out);
             job.pack(out);
-            transitions.leaseTimes.pack(out);
+            transitions.leaseTimes.pack(out, history.hasCancellations());
+            history.packCancellations(out);
         })));
         return pages;
     }
@@ -719,6 +728,7 @@ public final class Backlog {
         backlog.circuitBreaker.load(head);
         backlog.job.load(head);
         backlog.transitions.leaseTimes.load(head);
+        backlog.history.loadCancellations(head);
         return backlog;
     }
 }

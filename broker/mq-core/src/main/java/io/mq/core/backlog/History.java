@@ -3,11 +3,14 @@ package io.mq.core.backlog;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -17,6 +20,9 @@ import java.util.Optional;
 final class History {
     private static final int RANGES_MAX = 256;
     private static final int RANGE_HEAP_BYTES = 36;
+
+    /** The offsets that {@link #skipped} spans at most, which take 32 KiB. */
+    private static final int SKIPPED_SPAN = 1 << 18;
 
     private record Range(long from, long to, DeliveryState end) {}
 
@@ -28,6 +34,15 @@ final class History {
      * because old entries are evicted from {@code ranges}.
      */
     private long completeFrom;
+
+    /** The messages that were cancelled by id. They also count as skipped. Always 0 below feature level 10. */
+    private long cancelled;
+
+    /**
+     * The evicted ranges of skipped messages, relative to {@link #completeFrom}; null until the first cancellation.
+     * Forgetting a cancellation deep in the backlog would hide the outcome of all the messages that still wait before it.
+     */
+    private BitSet skipped;
 
     void add(long from, long to, DeliveryState end) {
         if (from >= to) {
@@ -41,8 +56,37 @@ final class History {
         boolean extendsLast = last != null && last.to == from && last.end == end;
         ranges.add(new Range(extendsLast ? ranges.removeLast().from : from, to, end));
         if (ranges.size() > RANGES_MAX) {
-            completeFrom = Math.max(completeFrom, ranges.removeFirst().to);
+            evict(ranges.removeFirst());
         }
+    }
+
+    private void evict(Range range) {
+        boolean isKept = skipped != null && range.end == DeliveryState.SKIPPED;
+        long from = Math.max(completeFrom, isKept ? range.to - SKIPPED_SPAN : range.to);
+        if (skipped != null && !skipped.isEmpty() && from > completeFrom) {
+            skipped = skipped.get(bitOf(from), SKIPPED_SPAN);
+        }
+        completeFrom = from;
+        if (isKept) {
+            skipped.set(bitOf(range.from), bitOf(range.to));
+        }
+    }
+
+    private int bitOf(long offset) {
+        return (int) Math.max(0, Math.min(SKIPPED_SPAN, offset - completeFrom));
+    }
+
+    void countCancellation() {
+        cancelled++;
+        skipped = Objects.requireNonNullElseGet(skipped, BitSet::new);
+    }
+
+    boolean hasCancellations() {
+        return cancelled > 0;
+    }
+
+    long skippedWithoutCancelled() {
+        return total(DeliveryState.SKIPPED) - cancelled;
     }
 
     void forgetFrom(long offset) {
@@ -52,16 +96,19 @@ final class History {
                 .toList();
         ranges.clear();
         ranges.addAll(kept);
+        skipped = skipped == null ? null : skipped.get(0, bitOf(offset));
         completeFrom = Math.min(completeFrom, offset);
     }
 
     /** Returns the final state of the message at an offset, or empty if the history no longer covers it. */
     Optional<DeliveryState> finalStateOf(long offset) {
+        boolean isSkipped = skipped != null && skipped.get(bitOf(offset));
         return ranges.stream()
                 .filter(range -> range.from <= offset && offset < range.to)
                 .map(Range::end)
                 .findAny()
-                .or(() -> Optional.of(DeliveryState.DONE).filter(done -> offset >= completeFrom));
+                .or(() -> Optional.of(isSkipped ? DeliveryState.SKIPPED : DeliveryState.DONE)
+                        .filter(end -> offset >= completeFrom));
     }
 
     long total(DeliveryState end) {
@@ -69,13 +116,27 @@ final class History {
     }
 
     int heapBytes() {
-        return ranges.size() * RANGE_HEAP_BYTES;
+        return ranges.size() * RANGE_HEAP_BYTES + (skipped == null ? 0 : skipped.length() / Byte.SIZE);
     }
 
     void pack(Packer out) {
         out.add(completeFrom)
                 .addAll(ranges, range -> out.add(range.from).add(range.to).add(range.end));
         out.addAll(totals.entrySet(), total -> out.add(total.getKey()).add(total.getValue()));
+    }
+
+    /** Must come last in its page, because it writes nothing below feature level 10. */
+    void packCancellations(Packer out) {
+        if (hasCancellations()) {
+            out.add(cancelled).add(ByteBuffer.wrap(skipped.toByteArray()));
+        }
+    }
+
+    void loadCancellations(Unpacker in) {
+        if (in.hasNext()) {
+            cancelled = in.nextLong();
+            skipped = BitSet.valueOf(in.nextBytes());
+        }
     }
 
     void load(Unpacker in) {

@@ -22,6 +22,9 @@ final class KeyOrder {
     /** Like {@link #revived}, but also has the messages that returned after a failed attempt. */
     private RecentOffsets revivedOrRetried;
 
+    /** Null until the queue has had a busy key. */
+    private KeyTurns turns;
+
     /** The count that changed last, or null. Consecutive slots usually belong to the same member. */
     private LeaseCount recentCount;
 
@@ -247,6 +250,11 @@ final class KeyOrder {
 
     Optional<Slot> firstOf(long key) {
         return Optional.ofNullable(byKey.get(key)).map(chain -> chain.first);
+    }
+
+    KeyTurns turns() {
+        turns = Objects.requireNonNullElseGet(turns, KeyTurns::new);
+        return turns;
     }
 
     RecentOffsets revived() {

@@ -91,6 +91,14 @@ final class LeaseSelection {
         }
     }
 
+    List<Slot> picked() {
+        return List.copyOf(picked);
+    }
+
+    boolean isSuspect(Slot slot) {
+        return slot.heldMax(retries) < Integer.MAX_VALUE;
+    }
+
     boolean tryAdd(Slot slot) {
         boolean isFirst = picked.isEmpty() && demand.isNewBatch();
         boolean isAlone = slot.isAtLastRetry(retries);

@@ -78,9 +78,9 @@ public final class LeaseTimes {
         return endedByTimeLimit;
     }
 
-    /** Must come last in its page, because it writes nothing below feature level 10. */
-    void pack(Packer out) {
-        if (extendedAt != 0 || endedByTimeLimit != 0) {
+    /** Writes nothing below feature level 10, where no field follows it in its page. */
+    void pack(Packer out, boolean isFollowed) {
+        if (isFollowed || extendedAt != 0 || endedByTimeLimit != 0) {
             out.add(extendedAt).add(endedByTimeLimit);
         }
     }

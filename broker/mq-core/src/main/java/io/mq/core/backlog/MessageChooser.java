@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Chooses the messages that one lease command names, for one member after another. No message is chosen twice. Valid
@@ -118,6 +119,7 @@ public final class MessageChooser {
     /**
      * @param matches the messages that the member wants, in the order in which it wants them
      * @param isOwn tests whether the member holds a lease; empty unless it takes the successors of its messages
+     * @param turnDistance present if keys this far behind a busy key of the same rank take {@link KeyTurns}
      */
     public Result choose(
             LeaseDemand demand,
@@ -125,7 +127,8 @@ public final class MessageChooser {
             RankedOffsets matches,
             KeyAffinity affinity,
             Optional<Predicate<Lease>> isOwn,
-            RankLimits ranks) {
+            RankLimits ranks,
+            OptionalInt turnDistance) {
         LeaseSelection limits = new LeaseSelection(demand, retries, Integer.MAX_VALUE);
         List<Choice> choices = new ArrayList<>();
         Map<Long, Long> keys = new LinkedHashMap<>();
@@ -143,6 +146,10 @@ public final class MessageChooser {
         int newKeys = 0;
         OptionalInt firstRank = OptionalInt.empty();
         long ready = nextReady(matches, 0, affinity.mayStart);
+        if (turnDistance.isPresent() && ready != RankedOffsets.NONE && RankedOffsets.rankOf(ready) <= ranks.first) {
+            firstRank = OptionalInt.of(RankedOffsets.rankOf(ready));
+            choices.addAll(takeTurn(matches, ready, turnDistance.getAsInt(), limits));
+        }
         while (ready != RankedOffsets.NONE || !successors.isEmpty()) {
             long position = successors.isEmpty() ? ready : Math.min(ready, successors.firstKey());
             int rank = RankedOffsets.rankOf(position);
@@ -172,6 +179,19 @@ public final class MessageChooser {
             }
         }
         return new Result(choices, keys, choices.size() < demand.messagesMax() ? Stop.NO_MATCH : Stop.FULL, firstRank);
+    }
+
+    private List<Choice> takeTurn(RankedOffsets matches, long oldest, int distance, LeaseSelection limits) {
+        Stream<Slot> candidates = LongStream.iterate(
+                        nextReady(matches, oldest + distance, any -> true),
+                        position -> RankedOffsets.rankOf(position) == RankedOffsets.rankOf(oldest),
+                        position -> nextReady(matches, position + 1, any -> true))
+                .mapToObj(position -> find(RankedOffsets.offsetOf(position)));
+        List<Slot> turn = order.turns().take(find(RankedOffsets.offsetOf(oldest)), candidates, limits);
+        taken.addAll(turn);
+        return turn.stream()
+                .map(slot -> new Choice(slot.offset, Choice.NO_PREDECESSOR))
+                .toList();
     }
 
     private static ReadyKey readyKey(Slot slot) {

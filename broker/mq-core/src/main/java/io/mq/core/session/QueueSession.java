@@ -226,12 +226,7 @@ public final class QueueSession {
         return broker.queues().operations().identify(topic, id).thenCompose(message -> switch (message.stage()) {
             case SCHEDULED -> cancelScheduled(topic, group, id);
             case CANCELLED -> CompletableFuture.completedFuture(Cancellation.ALREADY_CANCELLED);
-            case APPENDED ->
-                move("skip", topic, group, queue -> {
-                    // The cancellation may add the topic to the group.
-                    session.groupAccess().requireFilterCovers(group, topic);
-                    return message.cancel(group);
-                });
+            case APPENDED -> move("skip", topic, group, queue -> message.cancel(group));
         });
     }
 

@@ -9,6 +9,9 @@ import io.mq.core.command.queue.LeaseCommand.Arrival;
 import io.mq.core.command.queue.LeaseCommand.Choice;
 import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
+import io.mq.core.command.queue.SettleCommand;
+import io.mq.core.command.queue.SettleCommand.MessageSettlement;
+import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
@@ -16,6 +19,7 @@ import io.mq.core.message.RetryPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +68,37 @@ class EarlyAdmissionTest {
 
         assertThat(backlog.admitEarly(stale)).isFalse();
         assertThat(backlog.bypass().plan(0, 0, arrivals, List.of())).isEmpty();
+    }
+
+    @Test
+    void cancellationsDoNotOutdateABypass() {
+        admitEarly(List.of(), 40);
+        List<Arrival> arrivals = List.of(new Arrival(60, 1, 1, 0, 0), new Arrival(61, 1, 1, 0, 0));
+        AdmitEarlyCommand planned =
+                backlog.bypass().plan(0, 0, arrivals, List.of()).orElseThrow();
+
+        cancel(40);
+        cancel(60);
+
+        assertThat(backlog.admitEarly(planned)).isTrue();
+        assertThat(backlog.list(Status.READY, 0, 5)).extracting(Item::offset).containsExactly(61L);
+    }
+
+    @Test
+    void historyOfCancellationsIsBoundedAndUndoneByASeek() {
+        LongStream.rangeClosed(1, 1000).forEach(i -> cancel(i * 1000));
+
+        assertThat(backlog.finalStateOf(400_000)).isEmpty();
+        assertThat(backlog.finalStateOf(600_000)).contains(DeliveryState.SKIPPED);
+        assertThat(backlog.finalStateOf(600_001)).contains(DeliveryState.DONE);
+        backlog.seek(10);
+        assertThat(LongStream.range(10, 2000))
+                .allMatch(offset -> backlog.finalStateOf(offset).orElseThrow() == DeliveryState.DONE);
+    }
+
+    private void cancel(long offset) {
+        backlog.settle(new SettleCommand(
+                QUEUE, 0, RetryPolicy.DEFAULTS, List.of(new MessageSettlement(offset, 0, SettlementAction.CANCEL))));
     }
 
     @Test
@@ -125,7 +160,13 @@ class EarlyAdmissionTest {
 
         List<Choice> chosen = new ArrayList<>();
         view.choose(chooser -> chosen.addAll(chooser.choose(
-                        demand, RetryPolicy.DEFAULTS, matches, anyKey, Optional.of(demand.lease()::equals), anyRank)
+                        demand,
+                        RetryPolicy.DEFAULTS,
+                        matches,
+                        anyKey,
+                        Optional.of(demand.lease()::equals),
+                        anyRank,
+                        OptionalInt.empty())
                 .choices()));
         assertThat(chosen).extracting(Choice::offset).containsExactly(11L);
     }

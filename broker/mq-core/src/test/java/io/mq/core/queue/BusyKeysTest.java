@@ -30,6 +30,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class BusyKeysTest extends QueueFixture {
@@ -145,6 +147,63 @@ class BusyKeysTest extends QueueFixture {
         printTime(
                 "draining the busy key in runs",
                 () -> assertThat(processAll().size()).isEqualTo(count));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void singleHandlerGivesOtherKeysTurns(boolean isByPriority) {
+        publishInBatches(BUSY, i -> job("hot", i));
+        publishInBatches(BUSY, i -> job("second", i));
+        publish(job("other", 0), job("other", 1), record("keyless/"));
+        settle(receive(1), Action.RELEASE);
+        awaitCount(DeliveryState.READY, 4);
+
+        List<String> jobs = processOneByOne(Selection.parse("", isByPriority, false), 12);
+
+        assertThat(jobs).contains("hot/1000005", "second/1000001", "other/1000001", "keyless/");
+        assertKeysInOrder(jobs, 12);
+    }
+
+    @Test
+    void evenlyMixedBusyKeysKeepTheOrderOfTheLog() {
+        publishInBatches(BUSY, i -> record("k" + i % 5, "m" + (10_000 + i)));
+        settle(receive(1), Action.RELEASE);
+        awaitCount(DeliveryState.READY, 5);
+
+        assertThat(processOneByOne(Selection.PLAIN, 12)).isSorted();
+    }
+
+    @Test
+    void turnsOverruleNeitherPrioritiesNorTheOrderOfKeyAffinity() {
+        publishInBatches(BUSY, i -> with(Priority.HEADER, "5", job("hot", i)));
+        publish(job("other", 0));
+        settle(receive(1), Action.RELEASE);
+        awaitCount(DeliveryState.READY, 2);
+
+        assertThat(processOneByOne(Selection.parse("", true, false), 4)).allMatch(job -> job.startsWith("hot"));
+        assertThat(processOneByOne(Selection.parse("", false, true), 4)).allMatch(job -> job.startsWith("hot"));
+    }
+
+    private List<String> processOneByOne(Selection selection, int count) {
+        List<String> all = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            List<LeasedMessage> one = receiveRuns(selection, 1);
+            settle(one, Action.ACK);
+            all.addAll(texts(one));
+        }
+        return all;
+    }
+
+    @Test
+    void blockedJobsThatWereLeftInTheLogSurviveRetention() {
+        parkBusyKey();
+        awaitCount(DeliveryState.BLOCKED, BUSY - 1);
+
+        fixture.passTime(Duration.ofDays(30));
+        await().until(() -> fixture.broker().topics().describe(TOPIC).messages() == 0);
+
+        freeBusyKey();
+        assertKeysInOrder(processAll(), BUSY);
     }
 
     @Test

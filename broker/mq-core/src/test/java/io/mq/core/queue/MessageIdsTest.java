@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.Record.Header;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
 import io.mq.core.message.RetryPolicy.AfterLastAttempt;
@@ -24,8 +25,17 @@ import org.junit.jupiter.api.Test;
 class MessageIdsTest extends QueueFixture {
 
     @BeforeEach
-    void createGroupWithoutTopics() {
-        configure("", 5, AfterLastAttempt.DEAD_LETTER);
+    void createGroup() {
+        assertThat(receive(1)).isEmpty();
+    }
+
+    @Test
+    void groupThatDoesNotReadTheTopicRefusesACancellation() {
+        fixture.create("unread", 1);
+        String id = fixture.publish("unread", "job").messageId();
+        IdentifiedMessage message = queues().operations().identify("unread", id).join();
+
+        assertThatThrownBy(() -> message.cancel(GROUP)).hasMessageContaining("does not read topic 'unread'");
     }
 
     @Test
@@ -83,7 +93,7 @@ class MessageIdsTest extends QueueFixture {
     }
 
     @Test
-    void forgottenCancellationIsNotReportedAsDone() {
+    void scatteredCancellationsHideNoOutcomeUntilTheHistoryMovesOn() throws IOException {
         String id = send("cancelled");
         cancel(id);
         publish(600, i -> record("other"));
@@ -93,6 +103,14 @@ class MessageIdsTest extends QueueFixture {
                 .toList()
                 .forEach(cancelled -> assertThat(cancelled.join()).isEqualTo(Cancellation.CANCELLED));
 
+        settle(receive(1), Action.ACK);
+        fixture.restart();
+        assertThat(status(id).state()).isEqualTo(DeliveryState.SKIPPED);
+        assertThat(status(id.replaceAll("0$", "1")).state()).isEqualTo(DeliveryState.DONE);
+
+        configure("color IS NULL", 5, AfterLastAttempt.DEAD_LETTER);
+        publish(600, i -> record("m").with(List.of(new Header(i % 2 == 0 ? "color" : "size", "1"))));
+        awaitCount(DeliveryState.FILTERED, 300);
         assertThatThrownBy(() -> status(id)).hasMessageContaining("the history does not record");
     }
 

@@ -245,6 +245,11 @@ final class RetentionEnforcer {
         if (users.stream().anyMatch(backlog -> isRedrivingFrom(id, backlog))) {
             return;
         }
+        copies.admitBeforeRetention(target.topic, id, newStart, users, () -> truncate(target, newStart, users));
+    }
+
+    private void truncate(Target target, long newStart, List<Backlog> users) {
+        PartitionId id = target.id;
         // Advance the log start in two steps: now to the first message that a queue group still needs, and to newStart
         // after the needed messages have been copied to a side log. If newStart were requested right away, the log
         // would still stop at the first needed message, but the groups would already drop all their ready messages

@@ -24,7 +24,7 @@ public record AdmitEarlyCommand(
         implements Command<Boolean> {
     /**
      * @param skipped the queue's total of skipped messages. A seek raises it, and so shows even if another node has
-     *     admitted the predecessors again.
+     *     admitted the predecessors again. Cancellations do not count, because a stream of them would stop every bypass.
      * @param filtered the offsets that the group's filter drops
      */
     public record Bypass(long skipped, List<Long> filtered) {}

@@ -4,7 +4,6 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.delivery.MemberDescription;
-import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
@@ -102,12 +101,15 @@ public final class IdentifiedMessage {
         return place.offset() >= context.state().requireLog(topic, place.log()).end();
     }
 
-    /**
-     * Drops an {@linkplain Stage#APPENDED appended} message from a queue group, unless it is leased or has ended. A
-     * group that does not read the topic yet starts at its oldest message, because it must remember the cancellation.
-     */
+    /** Drops an {@linkplain Stage#APPENDED appended} message from a queue group, unless it is leased or has ended. */
     public CompletableFuture<Cancellation> cancel(String group) {
         context.state().requireQueue(group);
+        if (context.state().backlogs(group, topic).isEmpty()) {
+            throw BrokerException.of(
+                    Reason.MESSAGE_NOT_FOUND,
+                    "group '%s' does not read topic '%s'; check both names, or add the topic to the group first"
+                            .formatted(group, topic.name()));
+        }
         if (context.state().backlog(group, topic, place.log().partition()).stream()
                 .noneMatch(backlog -> backlog.hasRead(place.offset()))) {
             context.memory().requireMemoryToEdit();
@@ -128,7 +130,7 @@ public final class IdentifiedMessage {
         MessageSettlement cancel = new MessageSettlement(place.offset(), 0, SettlementAction.CANCEL);
         return context.host()
                 .requireLevel(FeatureLevels.RELEASE_0_6)
-                .thenCompose(upgraded -> context.host().begin(group, topic, StartPosition.EARLIEST))
+                .thenCompose(upgraded -> context.host().startInAddedPartitions(group, topic))
                 .thenCompose(begun -> context.settle(topic, new QueueId(group, place.log()), List.of(cancel)))
                 .thenApply(states -> states.get(0).isPresent());
     }

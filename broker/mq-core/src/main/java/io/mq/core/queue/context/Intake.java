@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -136,6 +137,22 @@ public final class Intake {
     public boolean needsBypass(BacklogSummary summary) {
         int blocked = summary.blocked() - summary.early().blocked();
         return blocked > 0 && blocked >= blockedMax(summary) / 2 && canBypass();
+    }
+
+    /** Returns how many offsets a key must be behind a busy key to take turns with it, or empty if no key is busy. */
+    public OptionalInt turnDistance(BacklogSummary summary) {
+        return needsBypass(summary) ? OptionalInt.of(Math.max(1, blockedMax(summary) / 10)) : OptionalInt.empty();
+    }
+
+    /**
+     * Like {@link #capacity}, for messages that retention is about to delete. Only those in the backlog can survive with
+     * the message that blocks them, so they also get the memory that is otherwise left for other keys.
+     */
+    public int capacityBeforeRetention(BacklogSummary summary, long logStart) {
+        boolean hasSurvivor = summary.open() > summary.ready() + summary.blocked();
+        return hasSurvivor && needsBypass(summary) && summary.withoutEarly().ready() < QueueContext.MESSAGES_MAX
+                ? capacity(summary, Math.max(0, logStart - summary.next()), BLOCKED_MAX)
+                : 0;
     }
 
     /** Returns the number of messages that may pass busy keys now. None may while the workers have enough. */

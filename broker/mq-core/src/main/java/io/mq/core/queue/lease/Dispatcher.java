@@ -238,6 +238,8 @@ public final class Dispatcher {
                 lease(offers, settings, permits);
             }
             if (permits.left() == 0) {
+                // The next free permit may belong to a key that only a scan can find.
+                bypasses.search(topic, toBypass);
                 boolean mayComeSoon = !permits.isExhausted();
                 return member -> mayComeSoon;
             }

@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -324,13 +325,18 @@ final class LeasePlanner {
             LeaseDemand demand = credit.demand((int) Math.min(fairShare, Math.min(credit.messages(), messagesLeft)));
             KeyAffinity affinity =
                     index.owners.affinityOf(member, keyShares.getOrDefault(selection, Integer.MAX_VALUE));
+            // JMS consumers use key affinity, and rely on the order of the log.
+            OptionalInt turnDistance = selection.hasKeyAffinity()
+                    ? OptionalInt.empty()
+                    : context.intake().turnDistance(summary);
             Result result = chooser.choose(
                     demand,
                     retries,
                     index.matches,
                     affinity,
                     selection.hasKeyAffinity() ? Optional.of(member::continues) : Optional.empty(),
-                    rankLimits(member));
+                    rankLimits(member),
+                    turnDistance);
             if (selection.isByPriority() && result.firstRank().isPresent()) {
                 lowestOffered = Math.min(lowestOffered, SelectionIndex.priorityOf(result.firstRank()));
             }

@@ -1,5 +1,6 @@
 package io.mq.core.queue.lease;
 
+import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
 import io.mq.core.command.queue.LeaseCommand.Admission;
@@ -22,13 +23,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
  * Plans the lease commands of one partition while no member has a {@link Selection}. These commands ask only for numbers
- * of messages, and the state machine leases the oldest. Confined to the dispatcher's executor, and may block on the disk.
+ * of messages, and the state machine leases the oldest, unless it is the turn of the keys behind a busy key.
+ * Confined to the dispatcher's executor, and may block on the disk.
  */
 final class PlainLeasePlanner {
     /**
@@ -96,6 +99,15 @@ final class PlainLeasePlanner {
             boolean takesAll = demands.size() == chosen.size() - 1;
             demands.add(credit.demand(takesAll ? credit.messages() : Math.min(credit.messages(), shareMax)));
         }
+        OptionalInt turnDistance = context.intake().turnDistance(summary);
+        if (turnDistance.isPresent()
+                && summary.ready()
+                        > demands.stream().mapToInt(LeaseDemand::messagesMax).sum()) {
+            backlogIn(topic)
+                    .map(backlog ->
+                            backlog.bypass().withTurn(demands.get(0), settings.retries(), turnDistance.getAsInt()))
+                    .ifPresent(first -> demands.set(0, first));
+        }
         return Optional.of(
                 new Proposal(chosen, demands, submit(topic, supply, demands, settings.retries(), hasMissed)));
     }
@@ -103,6 +115,10 @@ final class PlainLeasePlanner {
     /** Must be called for each lease command of the partition, whichever planner has proposed it. */
     void endIsolationWait() {
         noEligibleMemberSince = OptionalLong.empty();
+    }
+
+    private Optional<Backlog> backlogIn(Topic topic) {
+        return context.state().backlog(queue.group(), topic, queue.partition().partition());
     }
 
     private int fairShare(BacklogSummary summary) {
@@ -193,8 +209,7 @@ final class PlainLeasePlanner {
         if (!isTiered && !hasMissed) {
             return Optional.empty();
         }
-        return context.state()
-                .backlog(queue.group(), topic, queue.partition().partition())
+        return backlogIn(topic)
                 .flatMap(backlog -> backlog.list(Status.READY, 0, 1).stream().findFirst())
                 .flatMap(first -> context.records().findDownload(first.content()));
     }

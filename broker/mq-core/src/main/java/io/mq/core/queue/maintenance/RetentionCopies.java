@@ -1,12 +1,20 @@
 package io.mq.core.queue.maintenance;
 
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.Subject;
 import io.mq.core.queue.settle.Copier;
 import io.mq.core.task.BackgroundTask;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Saves queued messages from retention. Thread-safe and non-blocking. */
 public final class RetentionCopies {
@@ -21,10 +29,64 @@ public final class RetentionCopies {
         }
     }
 
+    private record Reading(String topic, PartitionId log) {
+        @Override
+        public String toString() {
+            return "reading the blocked messages in partition %d of topic '%s'".formatted(log.partition(), topic);
+        }
+    }
+
     RetentionCopies(QueueContext context, BackgroundTask retention) {
         this.context = context;
         this.copier = new Copier(context);
         this.copying = new QueueTask(context, retention);
+    }
+
+    /**
+     * Lets queues read the messages below {@code start} that busy keys have left in the log, so that they are copied too.
+     *
+     * @param then runs afterwards, or at once if there is nothing to read. It does not run after a failure.
+     */
+    public void admitBeforeRetention(Topic topic, PartitionId log, long start, List<Backlog> users, Runnable then) {
+        Deque<Backlog> behind = users.stream()
+                .filter(backlog -> backlog.id().partition().equals(log))
+                .filter(backlog -> context.intake().capacityBeforeRetention(context.summaryOf(backlog), start) > 0)
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        if (behind.isEmpty()) {
+            then.run();
+            return;
+        }
+        copying.start(
+                new Reading(topic.name(), log),
+                () -> tryAdmit(topic, behind.element(), start).thenApply(hasAdvanced -> {
+                    if (!hasAdvanced) {
+                        behind.remove();
+                    }
+                    if (behind.isEmpty()) {
+                        then.run();
+                    }
+                    return !behind.isEmpty();
+                }));
+    }
+
+    private CompletableFuture<Boolean> tryAdmit(Topic topic, Backlog backlog, long start) {
+        BacklogSummary summary = context.summaryOf(backlog);
+        int wanted = context.intake().capacityBeforeRetention(summary, start);
+        if (wanted <= 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        QueueId queue = backlog.id();
+        RetryPolicy retries = context.state().settings(queue.group()).retries();
+        return context.intake()
+                .admit(
+                        topic,
+                        queue,
+                        summary,
+                        wanted,
+                        false,
+                        read -> context.lease(topic, queue, retries, read, List.of()))
+                .orThrow()
+                .thenApply(none -> backlog.next() > summary.next());
     }
 
     /**
