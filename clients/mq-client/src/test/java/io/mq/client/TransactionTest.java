@@ -78,6 +78,11 @@ class TransactionTest extends WithRealBroker {
             relay.cut();
             eventually(() ->
                     assertThat(List.of(explain(0).state(), explain(1).state())).containsOnly(DeliveryState.READY));
+            // Otherwise the renewals after the outage would revive both leases.
+            try (QueueReceiver rival = client.receiver(receiving().prefetch(0).build())) {
+                rival.settle(List.of(next(rival), next(rival)), SettleException.release())
+                        .join();
+            }
             relay.resume();
             first.ack(next(receiver));
             CompletableFuture<Void> prefetched = new CompletableFuture<>();
