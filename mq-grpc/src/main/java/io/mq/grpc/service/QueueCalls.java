@@ -80,7 +80,7 @@ public final class QueueCalls {
                                         request.getConsumerGroup(),
                                         GroupMessages.change(request.getSettings()),
                                         request.getTopicsList())
-                                .thenApply(stored -> GroupMessages.altered(request.getSettings(), stored)),
+                                .thenApplyAsync(stored -> GroupMessages.altered(request.getSettings(), stored), responses.loop()),
                         response -> response));
         methods.replace(
                 MessageQueueServiceGrpc.getPauseConsumerGroupMethod(),
