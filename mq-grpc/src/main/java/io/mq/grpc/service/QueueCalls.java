@@ -80,7 +80,9 @@ public final class QueueCalls {
                                         request.getConsumerGroup(),
                                         GroupMessages.change(request.getSettings()),
                                         request.getTopicsList())
-                                .thenApplyAsync(stored -> GroupMessages.altered(request.getSettings(), stored), responses.loop()),
+                                .thenApplyAsync(
+                                        stored -> GroupMessages.altered(request.getSettings(), stored),
+                                        responses.loop()),
                         response -> response));
         methods.replace(
                 MessageQueueServiceGrpc.getPauseConsumerGroupMethod(),

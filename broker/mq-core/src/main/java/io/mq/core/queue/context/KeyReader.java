@@ -6,10 +6,18 @@ import io.mq.core.message.Sha256;
 import io.mq.core.read.OffsetRecord;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Reads the keys of many records without decoding the records. Confined to one thread at a time. */
 public final class KeyReader {
     public static final long NO_KEY = 0;
+
+    private static final int CACHED_KEYS_MAX = 256;
+    private static final int CACHED_KEY_BYTES_MAX = 128;
+
+    /** The first keys read. Hashing would otherwise dominate a scan past a few interleaved busy keys. */
+    private final Map<ByteBuffer, Long> digests = new HashMap<>();
 
     private final RecordReader reader = new RecordReader();
     private final MessageDigest digest = Sha256.newDigest();
@@ -32,8 +40,22 @@ public final class KeyReader {
         }
         if (!key.equals(lastKey)) {
             lastKey = key.duplicate();
-            lastDigest = Intake.digestOf(key, digest);
+            lastDigest = lookUp(key);
         }
         return lastDigest;
+    }
+
+    private long lookUp(ByteBuffer key) {
+        Long cached = digests.get(key);
+        if (cached != null) {
+            return cached;
+        }
+        long computed = Intake.digestOf(key, digest);
+        if (digests.size() < CACHED_KEYS_MAX && key.remaining() <= CACHED_KEY_BYTES_MAX) {
+            // A slice would keep its whole batch in memory.
+            digests.put(
+                    ByteBuffer.allocate(key.remaining()).put(key.duplicate()).flip(), computed);
+        }
+        return computed;
     }
 }
