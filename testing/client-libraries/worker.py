@@ -38,7 +38,11 @@ def handle(job: Job) -> None:
 async def handle_async(job: Job) -> None:
     with closing(pauses(job)) as steps:
         for seconds in steps:
-            await asyncio.sleep(seconds)
+            try:
+                await asyncio.sleep(seconds)
+            except asyncio.CancelledError:
+                if job.text() != "ignore":
+                    raise
 
 
 async def work_async() -> None:

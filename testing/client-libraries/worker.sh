@@ -3,6 +3,7 @@
 trap 'echo "ended $MQ_OFFSET"' EXIT
 trap 'exit 0' TERM
 read -r text
+if [ "$text" = ignore ]; then trap '' TERM; fi
 echo "started $MQ_OFFSET"
 case $text in
 reject) exit 65 ;;

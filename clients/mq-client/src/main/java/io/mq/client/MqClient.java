@@ -209,6 +209,11 @@ public final class MqClient implements AutoCloseable {
         return new Admin(connection);
     }
 
+    /** For tests. */
+    Connection connection() {
+        return connection;
+    }
+
     private void requireOpen() {
         if (closed) {
             throw Errors.closed("the client");

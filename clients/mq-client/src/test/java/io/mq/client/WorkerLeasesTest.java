@@ -5,6 +5,7 @@ import static io.mq.client.WithRealBroker.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,6 +173,10 @@ class WorkerLeasesTest {
         assertThat(started.get(0).isLeaseLost()).isEqualTo(notices);
         returns.release(3);
 
+        if (notices) {
+            awaitRequests("RELEASE 0#2");
+            send(leased(2, 0));
+        }
         awaitRequests("ACK 0#2");
         assertThat(requests).doesNotContain("ACK 0#1");
         assertThat(started).hasSize(notices ? 3 : 2);
@@ -235,18 +241,62 @@ class WorkerLeasesTest {
             flags.add(Thread.currentThread().isInterrupted());
             flags.add(message.isLeaseLost());
         });
-        // A busy machine may not start the job within a tenth of the limit.
-        for (int attempt = 1; started.isEmpty(); attempt++) {
-            String release = "RELEASE 0#" + attempt;
-            send(leased(attempt, 0).setTimeLimit(Times.toProto(Duration.ofSeconds(attempt))));
-            eventually(() ->
-                    assertThat(!started.isEmpty() || requests.contains(release)).isTrue());
-        }
+        startJobWithTimeLimit();
         send(leased(1, 1));
 
         awaitRequests("NACK " + tokenOf(started.get(0)));
         awaitRequests("ACK 1#1");
         assertThat(flags).containsExactly(true, true, false, false);
+    }
+
+    @Test
+    @Tag("slow")
+    void listenerThatIgnoresTheTimeLimitKeepsItsRedeliveryInOneSlot() {
+        worker = client.worker(config().concurrency(2).prefetch(2).build(), message -> {
+            started.add(message);
+            returns.acquireUninterruptibly();
+        });
+        startJobWithTimeLimit();
+        eventually(() -> assertThat(started.get(0).isLeaseLost()).isTrue());
+        requests.clear();
+
+        send(leased(50, 0).setTimeLimit(Times.toProto(Duration.ofMillis(100))));
+        awaitRequests("credit 1");
+        send(leased(51, 0));
+        awaitRequests("credit 1", "credit 1");
+        returns.release();
+
+        awaitRequests("RELEASE 0#51");
+        assertThat(requests).doesNotContain("RELEASE 0#50");
+        assertThat(started).hasSize(1);
+    }
+
+    @Test
+    @Tag("slow")
+    void jobThatExpiredInTheSocketStartsOnlyIfItsLeaseIsRevived() {
+        refusedTokens.add("0#1");
+        work(config());
+        ReceiveResponse.Builder leased = leased(1, 0).addMessages(leased(1, 1).getMessages(0));
+
+        sendDuringPause(leased);
+
+        awaitRequests("RENEW 0#1", "RENEW 1#1");
+        awaitStarted("1#1");
+    }
+
+    @Test
+    @Tag("slow")
+    void receiverDoesNotReturnAMessageThatExpiredInTheSocket() {
+        isAnswering = false;
+        QueueReceiver receiver = client.receiver(ReceiverConfig.group("g", "t").build());
+        assertThat(receiver.pollBuffered()).isEmpty();
+
+        sendDuringPause(leased(1, 0));
+        awaitRequests("RENEW 0#1");
+
+        assertThat(receiver.pollBuffered()).isEmpty();
+        answer();
+        awaitRequests("RELEASE 0#1");
     }
 
     @Test
@@ -392,6 +442,24 @@ class WorkerLeasesTest {
         work(config().concurrency(2).prefetch(20));
         send(leased);
         eventually(() -> assertThat(started).hasSize(1));
+    }
+
+    private void startJobWithTimeLimit() {
+        // A busy machine may not start the job within a tenth of the limit.
+        for (int attempt = 1; started.isEmpty(); attempt++) {
+            String release = "RELEASE 0#" + attempt;
+            send(leased(attempt, 0).setTimeLimit(Times.toProto(Duration.ofSeconds(attempt))));
+            eventually(() ->
+                    assertThat(!started.isEmpty() || requests.contains(release)).isTrue());
+        }
+    }
+
+    /** Sends a lease that expires in the socket, while the client's event loop is blocked. */
+    private void sendDuringPause(ReceiveResponse.Builder leased) {
+        client.connection().loop().later(() -> {
+            send(leased.setLease(Times.toProto(Duration.ofSeconds(1))));
+            Uninterruptibles.sleepUninterruptibly(1100, TimeUnit.MILLISECONDS);
+        });
     }
 
     /** Returns a run of one key. */

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** The main class of {@link WorkerKind#JAVA}. */
 final class JavaWorker {
@@ -33,6 +34,12 @@ final class JavaWorker {
                 case "hold", "hang", "watch" -> {
                     while (Files.notExists(Path.of("proceed")) && !(text.equals("watch") && job.isLeaseLost())) {
                         Thread.sleep(100);
+                    }
+                }
+                case "ignore" -> {
+                    while (Files.notExists(Path.of("proceed"))) {
+                        Thread.interrupted();
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
                     }
                 }
                 default -> TimeUnit.SECONDS.sleep(Long.parseLong(text));

@@ -15,6 +15,7 @@ import java.util.List;
  *   <li>{@code hold}, which waits for {@link Driver#proceed}
  *   <li>{@code watch}, which also returns normally once the lease is lost
  *   <li>{@code hang}, which also ends on the language's means of cancellation
+ *   <li>{@code ignore}, which is like {@code hold}, but survives all cancellation except SIGKILL
  * </ul>
  */
 enum WorkerKind {

@@ -234,6 +234,40 @@ class WorkerLeasesIT {
     }
 
     @Test
+    void handlerThatIgnoresTheTimeLimitBlocksNeitherItsDeadLetterNorOtherJobs() {
+        eachWorker(trial -> {
+            Driver worker = trial.worker(LONG_LEASE.withTimeLimit(SHORT).withMaxAttempts(2), 2);
+            trial.publish(1, "ignore");
+            worker.awaitEvents("started", 1);
+            Driver.eventually().until(() -> trial.firstJob().attempts() == 2);
+
+            // The first of these has the key of the hung job.
+            trial.publish(3, "0");
+
+            Driver.eventually().until(() -> trial.runs().containsAll(List.of("2", "3")));
+            assertThat(trial.awaitFirstJob(DeliveryState.DEAD).text()).contains("time limit");
+            assertThat(worker.events()).doesNotContain("ended 0");
+        });
+    }
+
+    @Test
+    void jobWhoseLeaseEndedInTheSocketIsNotStarted() {
+        eachWorker(trial -> {
+            Driver worker = trial.running("0", GroupSettings.QUEUE.withLease(SHORT));
+            trial.awaitSettled();
+
+            worker.signal("STOP");
+            trial.publishAndCancelAfterExpiry();
+            worker.signal("CONT");
+
+            trial.publish(1, "0");
+            worker.awaitEvents("ended", 2);
+            trial.awaitSettled();
+            assertThat(trial.runs()).contains("2").doesNotContain("1");
+        });
+    }
+
+    @Test
     void workerLogsThatTheCircuitBreakerHasTripped() {
         eachWorker(trial -> {
             Driver worker = trial.worker(LONG_LEASE.withMaxAttempts(1), 1);

@@ -11,6 +11,7 @@ import io.mq.client.Message;
 import io.mq.client.MessagePlace;
 import io.mq.client.MqClient;
 import io.mq.client.Producer;
+import io.mq.client.QueueAdmin;
 import io.mq.client.QueueWorker;
 import io.mq.client.SettleException;
 import io.mq.client.WorkerConfig;
@@ -85,6 +86,19 @@ final class WorkerTrial implements Closeable {
         });
         try (other) {
             Driver.eventually().until(leased::isDone);
+        }
+    }
+
+    /** Publishes a job for a stopped worker, and cancels it when its lease has expired. */
+    void publishAndCancelAfterExpiry() {
+        QueueAdmin queue = client.admin().queue(name, name);
+        try (Producer producer = client.producer(name)) {
+            String id = producer.send(Message.of("0")).join().id();
+            // A worker that was stopped just before it answered a ping gets nothing, and is disconnected.
+            Driver.eventually()
+                    .until(() -> queue.status(id).join().attempts() > 0
+                            || group().members().isEmpty());
+            Driver.eventually().until(() -> queue.cancel(id).join());
         }
     }
 

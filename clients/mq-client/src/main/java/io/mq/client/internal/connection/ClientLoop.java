@@ -29,6 +29,9 @@ public final class ClientLoop implements Executor {
 
     private final EventLoop loop;
 
+    /** Null until it is needed, so that a client without leases has no timer for it. */
+    private Pauses pauses;
+
     private ClientLoop(EventLoop loop) {
         this.loop = loop;
     }
@@ -121,6 +124,15 @@ public final class ClientLoop implements Executor {
         Future<?> scheduled =
                 loop.scheduleWithFixedDelay(task, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
         return () -> scheduled.cancel(false);
+    }
+
+    /** Returns the pause detector, which runs from the first call on. Must be called on the event loop. */
+    public Pauses pauses() {
+        if (pauses == null) {
+            pauses = new Pauses(System.nanoTime());
+            Timer unused = every(Pauses.TICK, () -> pauses.tick(System.nanoTime()));
+        }
+        return pauses;
     }
 
     public void stop() {

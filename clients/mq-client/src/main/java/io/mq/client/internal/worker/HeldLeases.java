@@ -53,12 +53,12 @@ final class HeldLeases implements Settler.Owner {
         return settler;
     }
 
-    List<Lease> receive(ReceiveResponse leased) {
+    List<Lease> receive(ReceiveResponse leased, long arrivedNanos) {
         Lease.Response response = new Lease.Response(
                 arrived,
                 leased.hasShared() ? leased.getShared() : null,
                 Times.of(leased.getLease()),
-                System.nanoTime(),
+                arrivedNanos,
                 Times.of(leased.getTimeLimit()).toNanos());
         List<Lease> received = new ArrayList<>(leased.getMessagesCount());
         Timestamp timestamp = Timestamp.getDefaultInstance();
@@ -70,6 +70,16 @@ final class HeldLeases implements Settler.Owner {
         held.addAll(received);
         withoutSettlementSent += received.size();
         return received;
+    }
+
+    /** Renews the leases that have aged in the socket, and withholds their messages until that has succeeded. */
+    void confirmAged(List<Lease> received, long nowNanos) {
+        for (Lease lease : received) {
+            if (lease.isRenewalDue(nowNanos)) {
+                lease.markUnconfirmed();
+                settler.add(lease);
+            }
+        }
     }
 
     /** Sends the queued settlements and renewals. */

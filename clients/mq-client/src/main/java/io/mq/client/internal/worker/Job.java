@@ -63,8 +63,9 @@ final class Job {
         return hasNoticedLoss;
     }
 
-    boolean hasNoticedLoss() {
-        return hasNoticedLoss;
+    /** Keeps a redelivery that has joined since {@link #settlementFor} from paying for the earlier attempt. */
+    Settlement afterLateJoin(Settlement settlement) {
+        return joined != null && settlement.getAction() == Action.NACK ? settlementFor(settlement) : settlement;
     }
 
     /** Called on the listener's thread, before the listener. */

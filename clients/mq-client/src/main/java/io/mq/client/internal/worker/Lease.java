@@ -44,6 +44,7 @@ public final class Lease {
      *
      * @param firstNumber the {@link #number} of the first lease
      * @param shared null unless the response is compact
+     * @param arrivedNanos the earliest time at which the response may have reached the socket
      * @param timeLimitNanos 0 if the group has no time limit
      */
     record Response(
@@ -128,7 +129,7 @@ public final class Lease {
     /** The {@link System#nanoTime} until which the lease is assumed to be valid. */
     private long endNanos;
 
-    /** Whether a stream was lost since the last renewal, so that the server may have shortened the lease. */
+    /** Whether a lost stream or a wait in the socket may have ended the lease since the last renewal. */
     private boolean isUnconfirmed;
 
     private boolean isRefused;
@@ -271,7 +272,7 @@ public final class Lease {
         return isUnconfirmed || endNanos - nowNanos < response.leaseDuration.toNanos() / 3 * 2;
     }
 
-    /** Withholds the message until its lease is renewed, because the server shortens leases after a disconnect. */
+    /** Withholds the message until its lease is renewed. */
     synchronized void markUnconfirmed() {
         isUnconfirmed = true;
     }

@@ -158,7 +158,7 @@ public final class ListenerSession extends WorkerSession {
         if (lease.isTransacted()) {
             leases.removeTransacted(lease);
         } else {
-            leases.settle(lease, settlement);
+            leases.settle(lease, job.afterLateJoin(settlement));
         }
         if (credit.isSlow()) {
             credit.setSlow(job.first.response.isTooLateToStart(System.nanoTime()));

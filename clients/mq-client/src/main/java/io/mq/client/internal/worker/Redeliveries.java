@@ -9,7 +9,8 @@ import java.util.Map;
 
 /**
  * Keeps a worker from running a message twice at once, or again after it has succeeded. A redelivery <em>joins</em> the
- * earlier job and gets its result. If that job may be quitting early, the redelivery waits for it and then runs.
+ * earlier job and gets its result. It also joins a job that has been told to stop, and is released when that ends. A
+ * listener that never ends thus takes only one slot, and the time limit uses up the attempts of its message.
  *
  * <p>Confined to the event loop.
  */
@@ -117,10 +118,7 @@ final class Redeliveries {
         if (job.isFinished) {
             return job.lease().hasAck();
         }
-        // The server reaches the time limit first, so the next attempt can arrive just before the interrupt.
-        Lease.Response first = job.first.response;
-        boolean isTimingOut = first.isOverTimeLimit(System.nanoTime() + first.timeLimitNanos() / 10);
         // The redelivery of a transacted message shows that its prepared transaction was rolled back.
-        return !isTimingOut && !job.hasNoticedLoss() && !job.first.isTransacted();
+        return !job.first.isTransacted();
     }
 }

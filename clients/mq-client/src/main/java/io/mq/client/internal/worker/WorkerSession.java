@@ -5,6 +5,7 @@ import io.mq.client.MqException;
 import io.mq.client.QueueWorker;
 import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
+import io.mq.client.internal.connection.Pauses;
 import io.mq.client.internal.stream.ConsumeCall;
 import io.mq.client.internal.stream.ConsumeMethod;
 import io.mq.client.internal.stream.ConsumeMethod.Event;
@@ -73,6 +74,10 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     private ClientLoop.Timer renewals = () -> {};
     private ClientLoop.Timer inheritedRenewal = () -> {};
     private long responses;
+    private long openedNanos;
+
+    /** Null until the first stream has opened. */
+    private Pauses pauses;
 
     /** Whether the session ends as soon as its leases are settled. */
     boolean closing;
@@ -212,6 +217,8 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
 
     private void opened(ConsumeReady ready) {
         lastReady = ready;
+        pauses = connection.loop().pauses();
+        openedNanos = System.nanoTime();
         leases.settler().setServerAcceptsAckRanges(ready.getAcceptsAckRanges());
         init.setConsumerId(ready.getConsumerId());
         heartbeatMonitor.start(ready);
@@ -230,7 +237,12 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     }
 
     private void leased(ReceiveResponse leased) {
-        List<Lease> arrived = leases.receive(leased);
+        long now = System.nanoTime();
+        long waited = Math.min(pauses.waitedNanos(now), now - openedNanos);
+        List<Lease> arrived = leases.receive(leased, now - waited);
+        if (waited > 0) {
+            leases.confirmAged(arrived, now);
+        }
         onLeased(arrived, leased);
         if (!arrived.isEmpty()) {
             timeLimits.watch(arrived.get(0).response);
