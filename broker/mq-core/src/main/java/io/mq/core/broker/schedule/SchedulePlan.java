@@ -42,7 +42,7 @@ final class SchedulePlan {
 
     static Recurrence recurrenceOf(Timing timing) {
         if (timing.isCron() != timing.interval().isZero()) {
-            throw Bounds.invalid("cron", "or every must be set, but not both");
+            throw Bounds.invalid("cron", "or every (1s or more) must be set, but not both");
         }
         if (!timing.isCron() && !timing.zone().isEmpty()) {
             throw Bounds.invalid("time_zone", "applies only to cron; leave it out for an interval");
