@@ -123,6 +123,15 @@ final class PassingGroups {
         });
     }
 
+    /** Deletes a group's only topic, and waits for the two sweeps that remove its record. Few runs last that long. */
+    void abandonGroup(LogReaders readers) {
+        administrator.createTopic();
+        ModelTopic topic = world.anyTopic();
+        readers.consume(new ModelGroup("abandoned", topic, new ModelGroup.Options(false, false, 1, false)), 1, 100);
+        administrator.deleteTopic(topic.name());
+        world.sleep(125_000);
+    }
+
     /** Runs operations while a Kafka member that never commits has the topic's partitions, and so holds its messages. */
     void withKafkaMember(ModelTopic topic, Runnable operations) {
         // Only the Kafka listener could bring the member back after a restart.

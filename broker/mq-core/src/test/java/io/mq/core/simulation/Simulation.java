@@ -77,12 +77,13 @@ public final class Simulation {
             scheduler.trace().add("    journal: " + type);
         });
         AtomicInteger operationCount = new AtomicInteger();
-        Optional<Throwable> failure = scheduler.run(() -> operationCount.set(new Simulation(scheduler, seed).play()));
+        Optional<Throwable> failure =
+                scheduler.run(() -> operationCount.set(new Simulation(scheduler, seed).play(seed)));
         return new Outcome(failure, scheduler.trace().lines(), operationCount.get(), commandTypes);
     }
 
     /** Returns the number of operations. */
-    private int play() {
+    private int play(long seed) {
         world.log(scenario.toString());
         world.scheduler.trace().onException(world.machine::rejectBug);
         world.scheduler.trace().onCommand(command -> world.machine.beforeCommand());
@@ -114,6 +115,9 @@ public final class Simulation {
             onGroup(true, busyKeys::checkPassing).run();
         }
         new FinalChecks(world, readers, workers, administrator, backups).run();
+        if (seed % 50 == 0 && !world.hasDamage) {
+            passingGroups.abandonGroup(readers);
+        }
         world.machine.stop();
         return count;
     }
