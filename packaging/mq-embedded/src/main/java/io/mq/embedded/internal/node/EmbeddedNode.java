@@ -159,6 +159,9 @@ public final class EmbeddedNode implements Node {
         if (time.compareTo(OFFSET_MAX.minus(before)) > 0) {
             throw new IllegalArgumentException("its clock would be more than 100 years ahead; use a shorter time");
         }
+        // A pause at a breakpoint is an outage. If the broker noticed it after the jump, it would extend the leases
+        // past the new time.
+        queues.maintenance().step();
         offset = before.plus(time);
         long deadline = System.nanoTime() + MAINTENANCE_WAIT_MAX.toNanos();
         // A pass does a limited amount of work, and skips the queues whose earlier work is still running.
