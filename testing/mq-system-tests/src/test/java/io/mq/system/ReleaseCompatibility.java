@@ -18,10 +18,6 @@ public final class ReleaseCompatibility {
 
     public static final String NEWEST = RELEASES.get(RELEASES.size() - 1);
 
-    /** Recorded results that were wrong: creating a topic compared settings that the caller had not stated. */
-    private static final List<String> CORRECTED = List.of(
-            "POST /api/v1/topics application/json {\"name\": \"rest\"}: ", "'create_topic partitions defaults to 1'");
-
     private ReleaseCompatibility() {}
 
     static Path recordOf(String release) {
@@ -41,7 +37,6 @@ public final class ReleaseCompatibility {
         List<String> broken = new ArrayList<>();
         for (Map.Entry<String, Promises> each : found.entrySet()) {
             Promises.read(recordOf(release).resolve(each.getKey())).only(isChecked).brokenBy(each.getValue()).stream()
-                    .filter(promise -> CORRECTED.stream().noneMatch(promise::contains))
                     .map(promise -> "released/%s/%s: %s".formatted(release, each.getKey(), promise))
                     .forEach(broken::add);
         }

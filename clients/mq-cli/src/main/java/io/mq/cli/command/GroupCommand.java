@@ -283,6 +283,11 @@ public record GroupCommand(CliInvocation call) {
                     "'%1$s' is a log group; choose another name, or convert it permanently with 'mq group alter %1$s --queue'"
                             .formatted(name));
         }
+        if (isQueue && !isQueueWanted) {
+            throw ExitException.failed(
+                    "'%1$s' is a queue group; choose another name, or change its settings with 'mq group alter %1$s'"
+                            .formatted(name));
+        }
     }
 
     @Command(

@@ -141,7 +141,7 @@ abstract class MessageTests extends WithNode {
         run("group alter NAME --queue").ok();
         run("group create NAME --max-attempts -1").ok();
         run("group alter NAME --max-attempts 2").ok();
-        run("group create NAME").ok();
+        assertThat(run("group create NAME").failed(1)).contains("is a queue group");
     }
 
     @ParameterizedTest
