@@ -120,6 +120,9 @@ class JavaExamplesIT {
                 .items()
                 .isEmpty());
 
+        compileNext(".forTest(", client, null).call();
+        assertThat(printed).contains("ann@example.com: Hello");
+
         compileNext(".redriveAll(", client, null).call();
         awaitPrinted("postmaster: unaddressed", worker);
     }
