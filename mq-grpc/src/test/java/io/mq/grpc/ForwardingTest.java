@@ -462,6 +462,7 @@ class ForwardingTest {
                 .setInit(fromEarliest().toBuilder()
                         .setConsumerGroup("g")
                         .setAckMode(AckMode.QUEUE)
+                        .setLease(Times.toProto(Duration.ofSeconds(5)))
                         .setPrefetch(1))
                 .build());
         await().until(() -> work.next().hasLeased());
