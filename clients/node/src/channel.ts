@@ -27,6 +27,7 @@ export class Channel extends Client {
   readonly #keepalive: number;
   readonly #sockets = new AbortController();
   readonly #subchannels = new Set<Subchannel>();
+  #isClosed = false;
 
   constructor(address: string, tls: ChannelCredentials | undefined, keepalive: number) {
     super(address, tls ?? credentials.createInsecure(), {
@@ -57,6 +58,7 @@ export class Channel extends Client {
 
   override close(): void {
     const graceMillis = this.isReady() ? this.#keepalive : 0;
+    this.#isClosed = true;
     super.close();
     for (const subchannel of this.#subchannels) subchannel.connector?.shutdown?.();
     setTimeout(() => this.#sockets.abort(), graceMillis).unref();
@@ -73,7 +75,9 @@ export class Channel extends Client {
       this.#subchannels.add(subchannel);
       if (subchannel.connector?.connect) {
         const connect = subchannel.connector.connect.bind(subchannel.connector);
-        subchannel.connector.connect = async (...parameters) => replacePingTimeout(await connect(...parameters));
+        // A pending waitForReady makes grpc-js reconnect a closed channel. It would retry a failed attempt for ever.
+        subchannel.connector.connect = async (...parameters) =>
+          this.#isClosed ? new Promise<never>(() => {}) : replacePingTimeout(await connect(...parameters));
       }
       // RFC 6066 and Node 26 forbid an IP address as the server name. Without one, Node verifies the option `host`.
       const tls = subchannel.secureConnector?.connectionOptions;

@@ -43,6 +43,22 @@ for (const [name, tls] of Object.entries({ 'HTTP/2': undefined, TLS: credentials
   });
 }
 
+test('a closed channel does not connect for a caller that was waiting', PATIENT, async (context) => {
+  let connections = 0;
+  const server = createServer((socket) => {
+    connections++;
+    socket.destroy();
+  }).listen(0, '127.0.0.1');
+  context.after(() => server.close());
+  await once(server, 'listening');
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const channel = new Channel(`127.0.0.1:${port}`, undefined, 5000);
+  channel.waitForReady(Infinity, () => {});
+  channel.close();
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  assert.equal(connections, 0);
+});
+
 test('a connection survives an event loop that blocks during a ping', PATIENT, async (context) => {
   const server = createHttp2Server();
   const { error } = await call(context, server, undefined, 200);
