@@ -50,9 +50,13 @@ export function checkNumber(name: string, value: unknown): number {
   return number;
 }
 
+export function tagOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice('[object '.length, -1);
+}
+
 /** Destructuring would find no options in a number, a Map or a promise. A falsy value results from `condition && options`. */
 export function checkOptions<T>(name: string, value: T): T {
-  const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  const type = tagOf(value);
   if (type === 'Object' || type === 'Module' || !(value ?? true)) return value;
   throw new TypeError(`${name} must be a plain object, but has the type ${type}`);
 }

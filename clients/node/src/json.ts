@@ -1,5 +1,6 @@
 import { Stream } from 'node:stream';
 import { types } from 'node:util';
+import { tagOf } from './checks';
 
 /** Like `JSON.stringify`, but refuses data that would turn into `{}` or `null`. NaN and an invalid date have none to lose. */
 export function toJson(name: string, value: object): string {
@@ -39,10 +40,6 @@ function hidesContent(value: Record<string, unknown>): boolean {
   if (Object.keys(value).length > 0 || types.isBoxedPrimitive(value) || types.isTypedArray(value)) return false;
   const hasGetters = Object.values(Object.getOwnPropertyDescriptors(prototype)).some((property) => 'get' in property);
   return hasGetters || Symbol.iterator in value || tagOf(value) !== 'Object';
-}
-
-function tagOf(value: object): string {
-  return Object.prototype.toString.call(value).slice('[object '.length, -1);
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

@@ -53,8 +53,7 @@ final class HoldReasons {
         if (PartitionStalls.of(context, topic, backlog).isEmpty()) {
             return Optional.empty();
         }
-        BacklogSummary summary = backlog.summary(
-                context.now(), context.state().settings(backlog.id().group()).retries());
+        BacklogSummary summary = context.summaryOf(backlog);
         if (summary.isCircuitOpen()) {
             return Optional.of(Hold.CIRCUIT_BREAKER);
         }
