@@ -71,6 +71,11 @@ final class BypassScan {
         return position;
     }
 
+    /** Returns how many more messages the scan was allowed to admit. */
+    int unusedCount() {
+        return countMax - arrivals.size();
+    }
+
     OptionalLong firstDamaged() {
         return firstDamaged;
     }

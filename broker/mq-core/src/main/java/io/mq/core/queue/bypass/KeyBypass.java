@@ -180,6 +180,9 @@ final class KeyBypass {
                 .thenComposeAsync(scan::run, context::scan)
                 .whenCompleteAsync(
                         (isApplied, failure) -> {
+                            // A closed claim counts until the next measurement, so many small scans would use up the
+                            // budget.
+                            claim.removeMessages(scan.unusedCount());
                             claim.close();
                             finish(topic, failure, failure == null && isApplied ? () -> record(plan, scan) : () -> {});
                         },

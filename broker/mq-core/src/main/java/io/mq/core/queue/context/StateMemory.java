@@ -290,7 +290,7 @@ public final class StateMemory {
         }
 
         /** Shrinks the reservation by {@code count} messages, when fewer messages were read than were reserved. */
-        void removeMessages(int count) {
+        public void removeMessages(int count) {
             synchronized (StateMemory.this) {
                 add(Footprint.of((long) -count * Footprint.MESSAGE_BYTES_MAX));
             }
