@@ -5,6 +5,7 @@ import static io.mq.kafka.StubRequests.SYNC;
 import static io.mq.kafka.StubRequests.produce;
 import static io.mq.kafka.StubRequests.sync;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.kafka.StubRequests.Pending;
@@ -49,6 +50,14 @@ class ListenerLifecycleTest {
             added.removeAll(threadsBefore);
             assertThat(added).extracting(Thread::getName).noneMatch(name -> name.matches(".*(kafka|coordinator).*"));
         });
+    }
+
+    @Test
+    void sessionTimeoutMustExceedTheHeartbeatInterval() {
+        kafka.set("mq.kafka.session-timeout=2s").set("mq.kafka.heartbeat-interval=2s");
+
+        assertThatThrownBy(kafka::restart)
+                .hasMessageContaining("raise it, or lower mq.kafka.heartbeat-interval=2000ms");
     }
 
     @Test

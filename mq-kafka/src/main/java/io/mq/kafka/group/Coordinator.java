@@ -4,6 +4,7 @@ import com.yammer.metrics.core.MetricsRegistry;
 import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.error.Deployment;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,6 +76,7 @@ final class Coordinator implements AutoCloseable {
     private static final int HEARTBEAT_LANES = 8;
 
     private final CoordinatorEpoch epoch;
+    private final Duration consumerSession;
     private final MembershipLog log;
     private final Metrics metrics = new Metrics();
     private final GroupCoordinator service;
@@ -87,6 +89,7 @@ final class Coordinator implements AutoCloseable {
 
     Coordinator(CoordinatorEpoch epoch, GroupCoordinatorConfig config, KafkaGroups groups, Executor writer) {
         this.epoch = epoch;
+        this.consumerSession = Duration.ofMillis(config.consumerGroupSessionTimeoutMs());
         this.log = new MembershipLog(
                 () -> groups.records(epoch.shard()),
                 records -> groups.write(epoch, records),
@@ -121,6 +124,11 @@ final class Coordinator implements AutoCloseable {
 
     CoordinatorEpoch epoch() {
         return epoch;
+    }
+
+    /** Returns the session timeout in the consumer protocol, where the server chooses it. */
+    Duration consumerSession() {
+        return consumerSession;
     }
 
     /** Returns why the coordinator must be replaced, if it must. */

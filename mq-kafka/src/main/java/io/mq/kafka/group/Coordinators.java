@@ -45,9 +45,6 @@ final class Coordinators implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** The session timeout in the consumer protocol, where the server chooses it. Kafka's default. */
-    static final Duration CONSUMER_SESSION = Duration.ofSeconds(45);
-
     private final Broker broker;
     private final KafkaGroups groups;
     private final int shards;
@@ -82,20 +79,25 @@ final class Coordinators implements AutoCloseable {
                 configuration.get(KafkaSettings.INITIAL_REBALANCE_DELAY).toMillis());
         int heartbeat = Math.toIntExact(
                 configuration.get(KafkaSettings.HEARTBEAT_INTERVAL).toMillis());
+        int session =
+                Math.toIntExact(configuration.get(KafkaSettings.SESSION_TIMEOUT).toMillis());
         return GroupCoordinatorConfig.fromProps(Map.ofEntries(
                 Map.entry(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_THREADS_CONFIG, 1),
                 Map.entry(GroupCoordinatorConfig.GROUP_COORDINATOR_NUM_BACKGROUND_THREADS_CONFIG, 1),
                 Map.entry(GroupCoordinatorConfig.GROUP_INITIAL_REBALANCE_DELAY_MS_CONFIG, delay),
                 Map.entry(GroupCoordinatorConfig.GROUP_MAX_SIZE_CONFIG, membersMax),
                 Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_MAX_SIZE_CONFIG, membersMax),
-                Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_SESSION_TIMEOUT_MS_CONFIG, (int)
-                        CONSUMER_SESSION.toMillis()),
+                Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_SESSION_TIMEOUT_MS_CONFIG, session),
+                Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_MIN_SESSION_TIMEOUT_MS_CONFIG, session),
+                Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_MAX_SESSION_TIMEOUT_MS_CONFIG, session),
                 Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_HEARTBEAT_INTERVAL_MS_CONFIG, heartbeat),
                 Map.entry(GroupCoordinatorConfig.CONSUMER_GROUP_MIN_HEARTBEAT_INTERVAL_MS_CONFIG, heartbeat),
                 // The coordinator forgets empty groups within KafkaMembers.EMPTY_GROUP_LIFETIME. That deletes no
                 // committed offset, because it has only copies.
                 Map.entry(GroupCoordinatorConfig.OFFSETS_RETENTION_MINUTES_CONFIG, 1),
-                Map.entry(GroupCoordinatorConfig.OFFSETS_RETENTION_CHECK_INTERVAL_MS_CONFIG, 60_000L)));
+                Map.entry(
+                        GroupCoordinatorConfig.OFFSETS_RETENTION_CHECK_INTERVAL_MS_CONFIG,
+                        Math.min(session, 60_000L))));
     }
 
     /** Returns the group's coordinator once it has started. The future fails if this node is not the coordinator. */
@@ -158,8 +160,8 @@ final class Coordinators implements AutoCloseable {
                             LOG.log(Level.INFO, "Coordinating the Kafka groups of shard {0}", shard);
                             return coordinator
                                     .load()
-                                    .thenCompose(loaded -> coordinator.serve(
-                                            it -> new MemberAdoption(broker, it.service()).adoptAll()))
+                                    .thenCompose(loaded ->
+                                            coordinator.serve(it -> new MemberAdoption(broker, it).adoptAll()))
                                     .thenRun(() -> groups.loaded(epoch))
                                     .thenApply(adopted -> coordinator);
                         },
@@ -189,7 +191,7 @@ final class Coordinators implements AutoCloseable {
         CompletableFuture<Set<String>> found = groups.leads(groups.shardOf(group))
                 ? of(group)
                         .thenCompose(coordinator ->
-                                coordinator.serve(it -> new MemberAdoption(broker, it.service()).findGone(group, ids)))
+                                coordinator.serve(it -> new MemberAdoption(broker, it).findGone(group, ids)))
                 : CompletableFuture.completedFuture(Set.copyOf(ids));
         var unused =
                 found.thenAccept(gone -> gone.forEach(id -> groups.members().leave(group, id, "")));

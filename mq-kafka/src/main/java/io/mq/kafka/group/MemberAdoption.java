@@ -19,13 +19,13 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
-import org.apache.kafka.coordinator.group.GroupCoordinator;
 
 /** Adds members that Kafka's coordinator already has to {@link KafkaMembers}, such as those that it has loaded. */
-record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
+record MemberAdoption(Broker broker, Coordinator coordinator) {
 
     CompletableFuture<Void> adoptAll() {
         return coordinator
+                .service()
                 .listGroups(context(ApiKeys.LIST_GROUPS), new ListGroupsRequestData())
                 .thenCompose(listing -> adopt(
                         listing.groups().stream().map(ListedGroup::groupId).toList()));
@@ -34,6 +34,7 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
     CompletableFuture<Void> adopt(List<String> groups) {
         Assignments assignments = new Assignments(broker.topics());
         CompletableFuture<Void> classic = coordinator
+                .service()
                 .describeGroups(context(ApiKeys.DESCRIBE_GROUPS), groups)
                 .thenAccept(described -> described.forEach(group -> group.members()
                         .forEach(member -> adopt(
@@ -42,6 +43,7 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
                                 identity(member.groupInstanceId(), member.clientHost(), member.clientId()),
                                 assignments.of(group.protocolType(), member.memberAssignment())))));
         CompletableFuture<Void> modern = coordinator
+                .service()
                 .consumerGroupDescribe(context(ApiKeys.CONSUMER_GROUP_DESCRIBE), groups)
                 .thenAccept(described -> described.forEach(group -> group.members()
                         .forEach(member -> adopt(
@@ -55,9 +57,12 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
     /** Returns those of a group's member ids that the coordinator no longer has. */
     CompletableFuture<Set<String>> findGone(String group, List<String> ids) {
         return coordinator
+                .service()
                 .describeGroups(context(ApiKeys.DESCRIBE_GROUPS), List.of(group))
                 .thenCombine(
-                        coordinator.consumerGroupDescribe(context(ApiKeys.CONSUMER_GROUP_DESCRIBE), List.of(group)),
+                        coordinator
+                                .service()
+                                .consumerGroupDescribe(context(ApiKeys.CONSUMER_GROUP_DESCRIBE), List.of(group)),
                         (classic, modern) -> {
                             Set<String> gone = new HashSet<>(ids);
                             classic.get(0).members().forEach(member -> gone.remove(member.memberId()));
@@ -89,6 +94,6 @@ record MemberAdoption(Broker broker, GroupCoordinator coordinator) {
 
     private void adopt(String group, String id, KafkaMembers.Identity identity, Map<String, List<Integer>> partitions) {
         // A description lacks the session timeout. The member's may be longer, which findGone shows.
-        broker.groups().kafka().members().adopt(group, id, identity, partitions, Coordinators.CONSUMER_SESSION);
+        broker.groups().kafka().members().adopt(group, id, identity, partitions, coordinator.consumerSession());
     }
 }

@@ -215,7 +215,7 @@ final class MemberApis {
         MemberTracker member = track(call, request.groupId(), request.memberId(), request.instanceId());
         boolean isJoining = request.memberEpoch() == ConsumerGroupHeartbeatRequest.JOIN_GROUP_MEMBER_EPOCH;
         if (isJoining) {
-            member.admit(bytes, Coordinators.CONSUMER_SESSION);
+            member.admit(bytes, coordinator.consumerSession());
         } else if (request.memberEpoch() > 0) {
             member.grow(bytes);
         }

@@ -106,7 +106,7 @@ final class MemberTracker {
             // A fetch names no group, so only this connection can be listed under it.
             call.session().clientCall().ifPresent(client -> topics.forEach(topic -> client.reads(topic, group)));
         } else if (error == Errors.NONE) {
-            return new MemberAdoption(broker, coordinator.service()).adopt(List.of(group));
+            return new MemberAdoption(broker, coordinator).adopt(List.of(group));
         }
         return CompletableFuture.completedFuture(null);
     }

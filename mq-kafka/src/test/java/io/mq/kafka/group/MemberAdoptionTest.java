@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.group.PruneRequest;
 import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.config.KafkaSettings;
 import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.MemberDescription.Origin;
 import io.mq.core.message.TopicConfig;
@@ -41,9 +42,10 @@ class MemberAdoptionTest {
         KafkaMembers members = kafka.broker().groups().kafka().members();
         await().until(() -> members.hasMembers("g"));
         KafkaMembers.Identity identity = new KafkaMembers.Identity("", "", new Origin("", "", ""), Instant.EPOCH);
-        members.adopt("g", "expelled", identity, Map.of("t", List.of(0)), Coordinators.CONSUMER_SESSION);
+        Duration session = kafka.configuration().get(KafkaSettings.SESSION_TIMEOUT);
+        members.adopt("g", "expelled", identity, Map.of("t", List.of(0)), session);
 
-        passedNanos.set(Coordinators.CONSUMER_SESSION.plusSeconds(1).toNanos());
+        passedNanos.set(session.plusSeconds(1).toNanos());
         await().until(() -> members.topicsOf("g", "expelled").isEmpty());
 
         PruneRequest prune = new PruneRequest(List.of("g"), Duration.ZERO, false, false);

@@ -54,6 +54,13 @@ public final class KafkaSettings {
             Duration.ofSeconds(15),
             "How often the members of a Kafka group with the consumer protocol send heartbeats. A shorter interval speeds up rebalances, but librdkafka also uses it as a timeout.");
 
+    public static final Setting<Duration> SESSION_TIMEOUT = GROUP.duration(
+            "mq.kafka.session-timeout",
+            "45s",
+            Duration.ofSeconds(1),
+            Duration.ofMinutes(30),
+            "The silence after which a member of a Kafka group with the consumer protocol loses its partitions. It must be longer than the heartbeat interval.");
+
     public static final Setting<Integer> CONNECTIONS_MAX = GROUP.integer(
             "mq.kafka.connections-max", "10000", 1, 1_000_000, "Maximum number of open Kafka connections.");
 
