@@ -47,7 +47,7 @@
       </restrict>
     </copy>
     <copy todir="${programs}">
-      <fileset dir="../.." includes="proto/*.proto server-config/jgroups/ server-config/kubernetes/ server-config/monitoring/"/>
+      <fileset dir="../.." includes="proto/*.proto server-config/jgroups/ server-config/kafka/ server-config/kubernetes/ server-config/monitoring/"/>
     </copy>
     <copy todir="${programs}/licenses">
       <fileset dir="src/licenses"/>
