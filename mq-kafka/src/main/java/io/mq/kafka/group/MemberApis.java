@@ -222,10 +222,10 @@ final class MemberApis {
         Supplier<CompletableFuture<ConsumerGroupHeartbeatResponseData>> heartbeat = () -> coordinator
                 .service()
                 .consumerGroupHeartbeat(PatternAuthorizer.restrict(call.context(), session::seesTopic), request)
-                .thenApply(response -> request.memberEpoch() > 0
-                        ? response.setErrorCode(
-                                Coordinator.errorForMember(response.errorCode()).code())
-                        : response)
+                .thenApply(response -> isJoining
+                        ? response
+                        : response.setErrorCode(
+                                Coordinator.errorForMember(response.errorCode()).code()))
                 .thenComposeAsync(
                         response -> report(request, response, member, coordinator)
                                 .thenCompose(done -> assignOrExpel(call, coordinator, request, response))
