@@ -34,6 +34,8 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupRegularExpressionValue;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmentMetadataValue;
 import org.apache.kafka.coordinator.group.generated.CoordinatorRecordType;
 import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.VerificationGuard;
@@ -119,7 +121,7 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
                         record.position(),
                         RecordBatch.NO_PRODUCER_ID,
                         RecordBatch.NO_PRODUCER_EPOCH,
-                        serde.deserialize(key, content.slice()));
+                        markOutdated(serde.deserialize(key, content.slice())));
                 end = record.position() + 1;
             }
         } catch (RuntimeException e) {
@@ -131,6 +133,19 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
             coordinator.updateLastCommittedOffset(end);
         }
         return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Dates a record before everything that this coordinator will see. Its writer had another {@link TopicFeed} and
+     * perhaps another clock, and a version or time that lies ahead would keep the group from getting new topics.
+     */
+    private static CoordinatorRecord markOutdated(CoordinatorRecord record) {
+        if (record.value().message() instanceof ConsumerGroupRegularExpressionValue pattern) {
+            pattern.setVersion(0).setTimestamp(0);
+        } else if (record.value().message() instanceof ConsumerGroupTargetAssignmentMetadataValue assignment) {
+            assignment.setAssignmentTimestamp(0);
+        }
+        return record;
     }
 
     /** Members simply join again and no offset is lost, while a record that cannot be replayed would stop all groups. */

@@ -23,6 +23,8 @@ final class TopicFeed {
 
     private List<Topic> known = List.of();
     private MetadataImage image = MetadataImage.EMPTY;
+
+    /** Must never fall for a coordinator, so {@link MembershipLog} replays stored versions as 0. */
     private long version;
 
     /** Gives a new coordinator the current image. */
