@@ -100,7 +100,10 @@ final class MemberApis {
                             Duration.ofMillis(request.sessionTimeoutMs()));
                     return coordinator
                             .service()
-                            .joinGroup(call.context(), request, BufferSupplier.NO_CACHING)
+                            .joinGroup(
+                                    PatternAuthorizer.restrict(call.context(), requests.session(call)::seesTopic),
+                                    request,
+                                    BufferSupplier.NO_CACHING)
                             .thenApply(response -> {
                                 member.answered(response.errorCode(), response.memberId());
                                 return response;

@@ -47,12 +47,16 @@ final class PatternAuthorizer implements Authorizer {
 
     @Override
     public List<AuthorizationResult> authorize(AuthorizableRequestContext context, List<Action> actions) {
+        if (!(context.principal() instanceof Subscriber subscriber)) {
+            // Kafka logs this and tries again at the next heartbeat, while a denial would silently empty the patterns.
+            throw new IllegalStateException(
+                    "request type " + context.requestType() + " lacks PatternAuthorizer.restrict");
+        }
         return actions.stream()
-                .map(action -> context.principal() instanceof Subscriber subscriber
-                                && subscriber.seesTopic.test(
-                                        action.resourcePattern().name())
-                        ? AuthorizationResult.ALLOWED
-                        : AuthorizationResult.DENIED)
+                .map(action ->
+                        subscriber.seesTopic.test(action.resourcePattern().name())
+                                ? AuthorizationResult.ALLOWED
+                                : AuthorizationResult.DENIED)
                 .toList();
     }
 
