@@ -18,6 +18,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestContext;
@@ -66,11 +68,9 @@ final class Coordinator implements AutoCloseable {
         public void close() {}
     }
 
-    private static final OffsetCommitRequestData.OffsetCommitRequestTopic ERROR_CARRIER =
-            new OffsetCommitRequestData.OffsetCommitRequestTopic()
-                    .setPartitions(List.of(new OffsetCommitRequestData.OffsetCommitRequestPartition()
-                            .setCommittedMetadata(
-                                    "x".repeat(GroupCoordinatorConfig.OFFSET_METADATA_MAX_SIZE_DEFAULT + 1))));
+    /** A partition of a topic without a name or id, which no member owns. */
+    private static final List<OffsetCommitRequestTopic> UNOWNED =
+            List.of(new OffsetCommitRequestTopic().setPartitions(List.of(new OffsetCommitRequestPartition())));
 
     /** Enough for heartbeats to share writes. Each may add an assignment of all partitions before it is charged. */
     private static final int HEARTBEAT_LANES = 8;
@@ -162,21 +162,29 @@ final class Coordinator implements AutoCloseable {
                 .whenComplete((result, failure) -> done.complete(null));
     }
 
-    /** Returns a future that fails if the client may not commit at this moment, for example in an old generation. */
+    /**
+     * Returns a future that fails if the client may not commit at this moment, for example in an old generation.
+     *
+     * <p>Kafka's coordinator keeps a copy of each offset that it accepts, so it first sees only a placeholder. That
+     * passes in the member's current epoch. An earlier epoch is valid for the partitions that the member has owned since
+     * then, and those are charged to it.
+     */
     CompletableFuture<Void> validate(RequestContext context, OffsetCommitRequestData commit) {
-        // A response can carry an error only in a partition. The coordinator neither checks nor keeps one whose
-        // metadata is too large.
-        commit.topics().add(ERROR_CARRIER);
-        return service.commitOffsets(context, commit, BufferSupplier.NO_CACHING).thenAccept(response -> {
-            Errors error = errorForMember(response.topics().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .findFirst()
-                    .orElseThrow()
-                    .errorCode());
-            if (error != Errors.OFFSET_METADATA_TOO_LARGE) {
-                error.maybeThrow();
-            }
-        });
+        return tryCommit(context, commit.duplicate().setTopics(UNOWNED))
+                .thenCompose(error -> error == Errors.STALE_MEMBER_EPOCH || error == Errors.ILLEGAL_GENERATION
+                        ? tryCommit(context, commit)
+                        : CompletableFuture.completedFuture(error))
+                .thenAccept(Errors::maybeThrow);
+    }
+
+    /** Kafka gives all partitions the same error if it refuses one. */
+    private CompletableFuture<Errors> tryCommit(RequestContext context, OffsetCommitRequestData commit) {
+        return service.commitOffsets(context, commit, BufferSupplier.NO_CACHING)
+                .thenApply(response -> errorForMember(response.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .findFirst()
+                        .orElseThrow()
+                        .errorCode()));
     }
 
     /**

@@ -5,7 +5,6 @@ import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.KafkaGroupSession;
@@ -64,9 +63,6 @@ final class OffsetApis {
         private final Map<PartitionId, Offset> offsets = new LinkedHashMap<>();
         private final List<Map.Entry<PartitionId, OffsetCommitResponsePartition>> results = new ArrayList<>();
 
-        private final boolean hasRoom =
-                !requests.broker().memory().account(Share.METADATA).isHalfFull();
-
         /** The request that the coordinator validates. */
         private final OffsetCommitRequestData probe;
 
@@ -109,14 +105,9 @@ final class OffsetApis {
             }
             offsets.put(partition, new Offset(partition, wanted.committedOffset(), metadata));
             results.add(Map.entry(partition, result));
-            // The consumer protocol accepts an older member epoch for partitions that the member still owns. The
-            // coordinator keeps a copy of each offset that it sees, so it sees no new ones that mq may refuse to store.
-            if (isMember()
-                    && (hasRoom || groups.offset(probe.groupId(), partition).isPresent())) {
-                probed.setTopicId(TopicIds.of(topic))
-                        .partitions()
-                        .add(new OffsetCommitRequestPartition().setPartitionIndex(partition.partition()));
-            }
+            probed.setTopicId(TopicIds.of(topic))
+                    .partitions()
+                    .add(new OffsetCommitRequestPartition().setPartitionIndex(partition.partition()));
         }
 
         private boolean isMember() {
