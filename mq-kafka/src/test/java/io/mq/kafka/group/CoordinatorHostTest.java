@@ -1,0 +1,181 @@
+package io.mq.kafka.group;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mq.core.access.AccessRule;
+import io.mq.core.access.Permission;
+import io.mq.core.access.Subject;
+import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
+import io.mq.core.message.Packer;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.Unpacker;
+import io.mq.kafka.RawClient;
+import io.mq.kafka.TestKafka;
+import io.mq.kafka.TestUsers;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupRegularExpressionValue;
+import org.apache.kafka.coordinator.group.generated.ConsumerGroupTargetAssignmentMetadataValue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What Kafka's coordinator expects of its host, so that members in the consumer protocol keep reading. */
+class CoordinatorHostTest {
+
+    private static final long FAR_AHEAD = Long.MAX_VALUE / 2;
+
+    @RegisterExtension
+    final TestKafka kafka = TestKafka.with();
+
+    private void create(String... topics) {
+        for (String topic : topics) {
+            kafka.broker().topics().create(topic, 1, TopicConfig.DEFAULTS).join();
+        }
+    }
+
+    private ModernMember member(String id) {
+        return new ModernMember(kafka, "g", id);
+    }
+
+    private KafkaGroups groups() {
+        return kafka.broker().groups().kafka();
+    }
+
+    @Test
+    void patternFindsATopicThatIsCreatedAfterARestart() throws IOException {
+        create("t1");
+        ModernMember other = new ModernMember(kafka, "other", "m").subscribe("t1", "x");
+        other.awaitPartitions("t1/0");
+        // Raises the version of the topics to what it will be after the restart and one more change.
+        create("x");
+        other.awaitPartitions("t1/0", "x/0");
+        ModernMember member = member("m").subscribeToPattern("t.*").awaitPartitions("t1/0");
+
+        kafka.restart();
+        create("t2");
+        other.through(kafka.connect()).subscribe("t2").awaitPartitions("t2/0");
+
+        member.through(kafka.connect()).awaitPartitions("t1/0", "t2/0");
+    }
+
+    @Test
+    void patternFindsATopicAlthoughTheFormerCoordinatorsVersionAndClockWereAhead() throws IOException {
+        create("t1");
+        ModernMember member = member("m").subscribeToPattern("t.*").awaitPartitions("t1/0");
+        List<MembershipRecord> ahead =
+                groups().records(0).stream().map(CoordinatorHostTest::ahead).toList();
+        groups().write(new CoordinatorEpoch(0, 1), ahead).join();
+        create("t2");
+
+        kafka.restart();
+
+        member.through(kafka.connect()).awaitPartitions("t1/0", "t2/0");
+    }
+
+    private static MembershipRecord ahead(MembershipRecord stored) {
+        GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
+        ByteBuffer content = stored.content().duplicate();
+        ByteBuffer key = ByteBuffer.wrap(new Unpacker(content).nextBytes());
+        CoordinatorRecord record = serde.deserialize(key.duplicate(), content.slice());
+        if (record.value().message() instanceof ConsumerGroupRegularExpressionValue pattern) {
+            pattern.setVersion(FAR_AHEAD).setTimestamp(FAR_AHEAD);
+        } else if (record.value().message() instanceof ConsumerGroupTargetAssignmentMetadataValue assignment) {
+            assignment.setAssignmentTimestamp(FAR_AHEAD);
+        }
+        ByteBuffer value = ByteBuffer.wrap(serde.serializeValue(record));
+        return new MembershipRecord(
+                stored.key(), stored.position(), Packer.pack(out -> out.add(key).addRaw(value)));
+    }
+
+    @Test
+    void assignmentFollowsTopicsThatAreRecreatedOrGrownWithAndWithoutARestart() throws IOException {
+        create("recreated", "grown");
+        ModernMember member = member("m").subscribe("recreated", "grown").awaitPartitions("recreated/0", "grown/0");
+
+        recreateAndGrow(2);
+        member.awaitPartitions("recreated/0", "grown/0", "grown/1");
+
+        recreateAndGrow(3);
+        kafka.restart();
+        member.through(kafka.connect()).awaitPartitions("recreated/0", "grown/0", "grown/1", "grown/2");
+    }
+
+    private void recreateAndGrow(int partitions) {
+        kafka.broker().topics().delete("recreated").join();
+        create("recreated");
+        kafka.broker().topics().alter("grown", partitions, TopicConfig.DEFAULTS).join();
+    }
+
+    @Test
+    void classicJoinResolvesPatternsToTheTopicsThatItsUserSees() throws IOException {
+        create("t-old", "other");
+        ModernMember member = member("m").subscribeToPattern("t-.*").awaitPartitions("t-old/0");
+        create("t-new", "t-hidden");
+        TestUsers.addUser(kafka, "app");
+        for (String resource : List.of("group:g", "topic:t-old", "topic:t-new", "topic:other")) {
+            Permission consume = Permission.parse("consume " + resource);
+            TestUsers.put(kafka, new AccessRule(true, Subject.user("app"), consume).toEntry());
+        }
+        kafka.set("mq.access.sign-in=required").restart();
+        RawClient client = kafka.connect();
+        TestUsers.plain(client, "app", TestUsers.PASSWORD);
+
+        ClassicMember classic = new ClassicMember(client, "g", "other");
+        await().until(() -> classic.tryJoin() == Errors.NONE);
+
+        await().until(() -> groups().records(0).stream()
+                .anyMatch(each ->
+                        ISO_8859_1.decode(each.content().duplicate()).toString().contains("t-new")));
+        member.through(client).awaitPartitions("t-old/0", "t-new/0");
+    }
+
+    /** A consumer that was suspended for longer than {@code max.poll.interval.ms} leaves before it joins again. */
+    @Test
+    void leavingAForgottenGroupIsNotFatal() {
+        for (int epoch : List.of(
+                ConsumerGroupHeartbeatRequest.LEAVE_GROUP_MEMBER_EPOCH,
+                ConsumerGroupHeartbeatRequest.LEAVE_GROUP_STATIC_MEMBER_EPOCH)) {
+            ConsumerGroupHeartbeatRequestData leave = new ConsumerGroupHeartbeatRequestData()
+                    .setGroupId("g")
+                    .setMemberId("m")
+                    .setInstanceId("instance")
+                    .setMemberEpoch(epoch);
+
+            ConsumerGroupHeartbeatResponseData response = kafka.connect().call(leave, 1);
+
+            assertThat(Errors.forCode(response.errorCode())).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        }
+    }
+
+    @Test
+    void earlierEpochCommitsOnlyKeptPartitionsEvenIfMetadataIsShort() {
+        create("kept", "moved");
+        ModernMember former = member("former").subscribe("kept", "moved").awaitPartitions("kept/0", "moved/0");
+        int earlier = former.epoch();
+        await().until(() -> former.subscribe("kept").awaitPartitions("kept/0").epoch() > earlier);
+        ModernMember owner = member("owner").subscribe("moved").awaitPartitions("moved/0");
+        MemoryAccount metadata = kafka.broker().memory().account(Share.METADATA);
+        metadata.charge(metadata.limit() / 5 * 3);
+
+        assertThat(former.commit("moved", earlier)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
+        assertThat(former.commit("kept", former.epoch() + 1)).isEqualTo(Errors.STALE_MEMBER_EPOCH);
+        assertThat(groups().offsets("g")).isEmpty();
+
+        assertThat(former.commit("kept", earlier)).isEqualTo(Errors.NONE);
+        assertThat(owner.commit("moved", owner.epoch())).isEqualTo(Errors.NONE);
+        assertThat(groups().offsets("g")).hasSize(2);
+    }
+}
