@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status.Code;
+import io.mq.core.LogRecorder;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.PublishResponse;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status.Code;
+import io.mq.core.LogRecorder;
 import io.mq.proto.ConsumeInit;
 import io.mq.proto.DescribeConsumerGroupResponse;
 import io.mq.proto.MessageQueueServiceGrpc;

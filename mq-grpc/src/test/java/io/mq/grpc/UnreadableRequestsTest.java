@@ -18,6 +18,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.mq.core.LogRecorder;
 import io.mq.core.error.Reason;
 import io.mq.proto.AdminServiceGrpc;
 import io.mq.proto.ConsumeInit;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.LogRecorder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +25,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Kafka's Java client must fail with an error that names the missing feature, rather than retry until its timeout. */
 class LeftOutFeaturesTest {
@@ -36,9 +41,38 @@ class LeftOutFeaturesTest {
 
     @Test
     void transactionalProducerFails() {
-        assertThatThrownBy(kafka.producer("transactional.id=orders")::initTransactions)
-                .isNotInstanceOf(TimeoutException.class)
-                .hasMessageContaining("remove transactional.id");
+        try (LogRecorder log = LogRecorder.ofWarnings()) {
+            assertThatThrownBy(kafka.producer("transactional.id=orders", "client.id=shop")::initTransactions)
+                    .isNotInstanceOf(TimeoutException.class)
+                    .hasMessageContaining("remove transactional.id");
+
+            assertThat(log.texts())
+                    .anyMatch(text -> text.contains("'shop' at 127.0.0.1 uses transactions, with the id 'orders'"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "8, 1, OffsetCommit, upgrade the client",
+        "0, 2, Produce, upgrade the client",
+        "3, 99, Metadata, older Kafka",
+        "76, 1, ShareGroupHeartbeat, does not serve",
+        "999, 0, request 999, does not serve"
+    })
+    void requestThatIsNotServedIsLoggedWithItsVersionAndClient(short id, short version, String name, String advice) {
+        byte[] clientId = "old\n{0}".getBytes(StandardCharsets.UTF_8);
+        ByteBuffer header =
+                ByteBuffer.allocate(32).putShort(id).putShort(version).putInt(1);
+        RawClient client = kafka.connect();
+        try (LogRecorder log = LogRecorder.ofWarnings()) {
+            client.sendFrame(
+                    header.putShort((short) clientId.length).put(clientId).array());
+
+            assertThat(client.isClosedByServer()).isTrue();
+            assertThat(log.texts())
+                    .anySatisfy(text -> assertThat(text)
+                            .contains("'old?{0}' at 127.0.0.1 sent " + name + " version " + version, advice));
+        }
     }
 
     @Test

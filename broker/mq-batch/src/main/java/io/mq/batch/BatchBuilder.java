@@ -176,7 +176,7 @@ public final class BatchBuilder {
         int regionSize = buffer.position() - RecordBatch.HEADER_BYTES;
         byte[] bytes = compression == Compression.NONE
                 ? Arrays.copyOf(buffer.array(), buffer.position())
-                : compress(buffer, compression);
+                : compress(buffer.slice(RecordBatch.HEADER_BYTES, regionSize), compression);
         RecordBatch batch =
                 RecordBatch.withHeader(bytes, count, compression, regionSize).declaringNoTtl(!hasTtl);
         bounds.declareIn(batch);
@@ -184,16 +184,15 @@ public final class BatchBuilder {
         return batch;
     }
 
-    /**
-     * Compresses the records in {@code source}, which end at its position. Both the source and the returned array start
-     * with space for the batch header.
-     */
-    @SuppressWarnings("ByteBufferBackingArray") // The buffer is allocated in this class, so its array offset is 0.
-    private static byte[] compress(ByteBuffer source, Compression compression) {
-        int regionSize = source.position() - RecordBatch.HEADER_BYTES;
-        byte[] target = new byte[RecordBatch.HEADER_BYTES + compression.sizeMax(regionSize)];
+    /** Compresses the records in a heap buffer. The returned array starts with space for the batch header. */
+    static byte[] compress(ByteBuffer region, Compression compression) {
+        byte[] target = new byte[RecordBatch.HEADER_BYTES + compression.sizeMax(region.remaining())];
         int size = compression.compress(
-                source.array(), RecordBatch.HEADER_BYTES, regionSize, target, RecordBatch.HEADER_BYTES);
+                region.array(),
+                region.arrayOffset() + region.position(),
+                region.remaining(),
+                target,
+                RecordBatch.HEADER_BYTES);
         return Arrays.copyOf(target, RecordBatch.HEADER_BYTES + size);
     }
 

@@ -422,6 +422,26 @@ public final class RecordBatch {
     }
 
     /** Returns the bytes after the header, which may be compressed. */
+    /**
+     * Returns a compressed copy of a valid batch that has no offset yet. Returns this batch if it is already compressed,
+     * or if the copy would not be smaller.
+     */
+    public RecordBatch compressedWith(Compression codec) {
+        if (codec == Compression.NONE || compression() != Compression.NONE) {
+            return this;
+        }
+        byte[] compressed = BatchBuilder.compress(region(), codec);
+        if (compressed.length >= sizeInBytes()) {
+            return this;
+        }
+        bytes.get(0, compressed, 0, HEADER_BYTES);
+        RecordBatch copy = wrap(ByteBuffer.wrap(compressed));
+        putLengths(copy.bytes);
+        copy.bytes.putInt(ATTRIBUTES_AT, codec.number());
+        copy.putRecordsCrc();
+        return copy;
+    }
+
     private ByteBuffer region() {
         return bytes.slice(HEADER_BYTES, bytes.limit() - HEADER_BYTES);
     }

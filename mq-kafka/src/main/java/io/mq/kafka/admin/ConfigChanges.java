@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
@@ -26,7 +26,7 @@ import org.apache.kafka.common.requests.ApiError;
 final class ConfigChanges {
 
     /** @param change computes the change from the topic's current settings */
-    private record Edit(byte type, String name, UnaryOperator<TopicConfig> change) {}
+    private record Edit(byte type, String name, Function<TopicConfig, ConfigChange> change) {}
 
     private record Outcome(Edit edit, ApiError error) {}
 
@@ -48,7 +48,11 @@ final class ConfigChanges {
                             resource.configs(),
                             AlterConfigsRequestData.AlterableConfig::name,
                             AlterConfigsRequestData.AlterableConfig::value);
-                    return TopicConfigs.change(current, values, TopicConfigs.ownNames(current));
+                    return configs.change(
+                            resource.resourceName(),
+                            current,
+                            values,
+                            TopicConfigs.ownValues(current).keySet());
                 }))
                 .toList();
         return apply(call, edits, request.validateOnly())
@@ -67,7 +71,7 @@ final class ConfigChanges {
                 .map(resource -> new Edit(
                         resource.resourceType(),
                         resource.resourceName(),
-                        current -> change(current, List.copyOf(resource.configs()))))
+                        current -> change(resource.resourceName(), current, List.copyOf(resource.configs()))))
                 .toList();
         return apply(call, edits, request.validateOnly())
                 .thenApply(outcomes -> new IncrementalAlterConfigsResponseData()
@@ -80,7 +84,7 @@ final class ConfigChanges {
                                 .toList()));
     }
 
-    private TopicConfig change(TopicConfig current, List<AlterableConfig> operations) {
+    private ConfigChange change(String topic, TopicConfig current, List<AlterableConfig> operations) {
         Map<String, String> values = Changes.byName(operations, AlterableConfig::name, AlterableConfig::value);
         List<String> resets = new ArrayList<>();
         for (AlterableConfig operation : operations) {
@@ -95,11 +99,11 @@ final class ConfigChanges {
                 values.put(operation.name(), editedList(current, operation.name(), type, operation.value()));
             }
         }
-        return TopicConfigs.change(current, values, resets);
+        return configs.change(topic, current, values, resets);
     }
 
     private String editedList(TopicConfig current, String name, OpType type, String operand) {
-        if (TopicConfigs.definition(name).type != ConfigDef.Type.LIST) {
+        if (ConfigDefinitions.of(name).type != ConfigDef.Type.LIST) {
             throw new InvalidConfigurationException("%s needs a list, which %s is not".formatted(type, name));
         }
         Set<String> items = items(configs.values(current).get(name).text());
@@ -127,8 +131,12 @@ final class ConfigChanges {
                                 "only topics have settings that can be changed; configure a node with its mq.* settings");
                     }
                     Topic topic = TopicChanges.alterable(call.session(), edit.name());
-                    return topics.alter(call.session(), topic, 0, edit.change().apply(topic.config()), isDryRun)
-                            .thenApply(altered -> new Outcome(edit, ApiError.NONE));
+                    ConfigChange change = edit.change().apply(topic.config());
+                    return topics.alter(call.session(), topic, 0, change.config(), isDryRun)
+                            .thenApply(altered -> {
+                                change.warn(topic.config(), altered);
+                                return new Outcome(edit, ApiError.NONE);
+                            });
                 },
                 Outcome::new);
     }

@@ -94,7 +94,7 @@ final class ConfigDescriptions {
                         .entrySet()
                         .stream()
                         .map(each -> new Entry(
-                                each.getKey(), each.getValue(), TopicConfigs.definition(each.getKey()).type, true))
+                                each.getKey(), each.getValue(), ConfigDefinitions.of(each.getKey()).type, true))
                         .toList();
             case BROKER -> ofBroker(call, resource.resourceName());
             default -> throw new InvalidRequestException("only topics and brokers have settings in mq");
@@ -121,7 +121,7 @@ final class ConfigDescriptions {
                 configured("num.partitions", KafkaSettings.DEFAULT_PARTITIONS, ConfigDef.Type.INT)));
         defaults.forEach((name, value) -> {
             if (!TopicConfigs.isWithoutEffect(name) && brokerName(name) != null) {
-                entries.add(new Entry(brokerName(name), value, TopicConfigs.definition(name).type, false));
+                entries.add(new Entry(brokerName(name), value, ConfigDefinitions.of(name).type, false));
             }
         });
         return entries;
@@ -161,7 +161,7 @@ final class ConfigDescriptions {
         if (!entry.isOfTopic() || entry.value().source() == ConfigSource.TOPIC_CONFIG) {
             synonyms.add(synonym(entry.name(), entry.value()));
         }
-        if (entry.isOfTopic() && brokerName(entry.name()) != null) {
+        if (entry.isOfTopic() && defaults.containsKey(entry.name()) && brokerName(entry.name()) != null) {
             synonyms.add(synonym(brokerName(entry.name()), defaults.get(entry.name())));
         }
         return synonyms;

@@ -7,6 +7,8 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.session.Session;
 import io.mq.kafka.api.Call;
+import io.mq.kafka.api.ClientText;
+import io.mq.kafka.api.UnsupportedUses;
 import io.mq.kafka.metadata.KafkaNodes;
 import io.mq.kafka.metadata.TopicIds;
 import java.util.List;
@@ -36,6 +38,7 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /**
  * Serves CreateTopics, CreatePartitions and DeleteTopics. mq places partitions and replicas itself, so a replication factor
@@ -54,6 +57,7 @@ final class TopicChanges {
     private final TopicConfigs configs;
     private final Changes changes;
     private final int defaultPartitions;
+    private final UnsupportedUses unsupported = new UnsupportedUses();
 
     TopicChanges(Topics topics, KafkaNodes nodes, TopicConfigs configs, Changes changes, int defaultPartitions) {
         this.topics = topics;
@@ -70,10 +74,7 @@ final class TopicChanges {
                         request.topics(),
                         CreatableTopic::name,
                         topic -> create(call, topic, request.validateOnly()),
-                        (topic, error) -> new CreatableTopicResult()
-                                .setName(topic.name())
-                                .setErrorCode(error.error().code())
-                                .setErrorMessage(error.message())))
+                        (topic, error) -> refusal(call, topic.name(), error)))
                 .thenApply(results -> new CreateTopicsResponseData()
                         .setTopics(new CreatableTopicResultCollection(results.iterator())));
     }
@@ -85,10 +86,12 @@ final class TopicChanges {
             throw exists(name);
         }
         int partitions = partitions(wanted);
-        TopicConfig config = TopicConfigs.change(
+        ConfigChange change = configs.change(
+                name,
                 TopicConfig.DEFAULTS,
                 Changes.byName(wanted.configs(), CreatableTopicConfig::name, CreatableTopicConfig::value),
                 List.of());
+        TopicConfig config = change.config();
         CreatableTopicResult result = result(call, name, partitions, TopicConfig.DEFAULTS.with(config));
         if (isDryRun) {
             topics.validateCreation(name, partitions, config);
@@ -98,8 +101,23 @@ final class TopicChanges {
             if (!created.isNew()) {
                 throw exists(name);
             }
+            change.warn(TopicConfig.DEFAULTS, created.topic());
             return result.setTopicId(TopicIds.of(created.topic()));
         });
+    }
+
+    /** Logs refused settings and limits, because the topic may next be auto-created without its settings. */
+    private CreatableTopicResult refusal(Call call, String name, ApiError error) {
+        if (error.is(Errors.INVALID_CONFIG) || error.is(Errors.POLICY_VIOLATION)) {
+            unsupported.log(
+                    call,
+                    "cannot create topic %s: %s"
+                            .formatted(ClientText.quoted(name), ClientText.printable(error.message())));
+        }
+        return new CreatableTopicResult()
+                .setName(name)
+                .setErrorCode(error.error().code())
+                .setErrorMessage(error.message());
     }
 
     private static TopicExistsException exists(String name) {

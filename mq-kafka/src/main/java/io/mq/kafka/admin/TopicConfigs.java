@@ -6,26 +6,30 @@ import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_DELETE;
 import io.mq.core.broker.topic.TopicDefaults;
 import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.KafkaTopicConfig;
+import io.mq.core.message.Names;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
+import io.mq.kafka.record.RecordSettings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
-import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * Translates between Kafka's topic settings and mq's. Kafka's own definitions give the names, types and valid ranges.
- * A setting without an mq equivalent is stored in {@link TopicSetting#KAFKA_CONFIG}, and has no effect unless it is
- * declared here.
+ * Translates between Kafka's topic settings and mq's. A setting without an mq equivalent is stored in
+ * {@link TopicSetting#KAFKA_CONFIG}, and has no effect unless it is declared here.
+ *
+ * <p>A valid value that mq cannot apply gives a warning instead of an error. After an error, the next producer would
+ * create the topic without any of its settings.
  */
 final class TopicConfigs {
 
@@ -44,13 +48,15 @@ final class TopicConfigs {
         }
     }
 
+    private static final String POLICY = "cleanup.policy";
+    private static final String BYTES_MAX = "max.message.bytes";
     private static final String LAG_MIN = "min.compaction.lag.ms";
     private static final String LAG_MAX = "max.compaction.lag.ms";
     private static final String TIERED = "remote.storage.enable";
 
-    /** mq has no retention of zero, so zero becomes the smallest value. */
+    /** mq has no limits of zero, so zero becomes the smallest value. */
     private static final Map<String, Mapping<?>> MAPPED = Map.of(
-            "cleanup.policy",
+            POLICY,
             new Mapping<>(TopicSetting.CLEANUP_POLICY, TopicConfigs::policy, TopicConfigs::policyText),
             "retention.ms",
             new Mapping<>(
@@ -59,8 +65,8 @@ final class TopicConfigs {
                     span -> limitText(span.toMillis())),
             "retention.bytes",
             new Mapping<>(TopicSetting.RETENTION_BYTES, TopicConfigs::limit, TopicConfigs::limitText),
-            "max.message.bytes",
-            new Mapping<>(TopicSetting.MESSAGE_BYTES_MAX, Integer.class::cast, bytes -> bytes),
+            BYTES_MAX,
+            new Mapping<>(TopicSetting.MESSAGE_BYTES_MAX, bytes -> Math.max(1, (Integer) bytes), bytes -> bytes),
             "delete.retention.ms",
             millis(TopicSetting.TOMBSTONE_RETENTION),
             LAG_MIN,
@@ -76,10 +82,10 @@ final class TopicConfigs {
             "CreateTime",
             "message.timestamp.before.max.ms",
             Long.toString(Long.MAX_VALUE),
+            RecordSettings.TIMESTAMP_DIFFERENCE_MAX,
+            Long.toString(Long.MAX_VALUE),
             "message.timestamp.after.max.ms",
             Long.toString(Long.MAX_VALUE));
-
-    private static final List<String> NAMES = LogConfig.nonInternalConfigNames();
 
     private final TopicDefaults defaults;
 
@@ -101,10 +107,6 @@ final class TopicConfigs {
 
     private static CleanupPolicy policy(Object value) {
         List<?> policies = (List<?>) value;
-        if (policies.isEmpty()) {
-            throw new InvalidConfigurationException(
-                    "cleanup.policy must not be empty; to keep all records, use 'delete' with retention.ms=-1");
-        }
         if (!policies.contains(CLEANUP_POLICY_COMPACT)) {
             return CleanupPolicy.DELETE;
         }
@@ -119,28 +121,15 @@ final class TopicConfigs {
         };
     }
 
-    /** Returns the names of all settings, sorted. */
-    static List<String> names() {
-        return NAMES;
-    }
-
     static boolean isWithoutEffect(String name) {
-        return !MAPPED.containsKey(name) && !APPLIED.containsKey(name) && !name.equals(TIERED);
-    }
-
-    /** @throws InvalidConfigurationException if Kafka has no such setting */
-    static ConfigKey definition(String name) {
-        if (!NAMES.contains(name)) {
-            throw new InvalidConfigurationException("Unknown topic config name: " + name);
-        }
-        return LogConfig.configKeys().get(name);
+        return !MAPPED.containsKey(name) && !APPLIED.containsKey(name);
     }
 
     /** Returns the values of all settings, sorted by name, for a topic with the given settings of its own. */
     SortedMap<String, Value> values(TopicConfig own) {
         SortedMap<String, Value> values = new TreeMap<>();
-        NAMES.forEach(name -> values.put(name, new Value(defaultText(name), ConfigSource.DEFAULT_CONFIG)));
-        stored(own).forEach((name, text) -> values.replace(name, new Value(text, ConfigSource.TOPIC_CONFIG)));
+        ConfigDefinitions.CURRENT_NAMES.forEach(
+                name -> values.put(name, new Value(defaultText(name), ConfigSource.DEFAULT_CONFIG)));
         TopicConfig effective = defaults.effective(own);
         Map<String, TopicDefaults.Source> sources = defaults.sources(own);
         MAPPED.forEach((name, mapping) -> values.put(
@@ -148,6 +137,7 @@ final class TopicConfigs {
                 new Value(
                         mapping.text(effective),
                         source(sources.get(mapping.setting().name())))));
+        ownValues(own).forEach((name, text) -> values.put(name, new Value(text, ConfigSource.TOPIC_CONFIG)));
         return values;
     }
 
@@ -164,67 +154,94 @@ final class TopicConfigs {
     }
 
     private static String defaultText(String name) {
-        ConfigKey key = definition(name);
+        ConfigKey key = ConfigDefinitions.of(name);
         return APPLIED.getOrDefault(name, ConfigDef.convertToString(key.defaultValue, key.type));
     }
 
-    /** Returns the names of the settings that a topic has itself. */
-    static List<String> ownNames(TopicConfig own) {
-        return NAMES.stream()
-                .filter(name -> MAPPED.containsKey(name)
-                        ? own.get(MAPPED.get(name).setting()).isPresent()
-                        : stored(own).containsKey(name))
-                .toList();
+    /** Returns the settings that a topic has itself. */
+    static Map<String, String> ownValues(TopicConfig own) {
+        Map<String, String> values = new TreeMap<>(stored(own));
+        // mq's own APIs can store any name.
+        values.keySet()
+                .removeIf(name ->
+                        MAPPED.containsKey(name) ? !name.equals(BYTES_MAX) : !ConfigDefinitions.NAMES.contains(name));
+        MAPPED.forEach((name, mapping) -> {
+            if (own.get(mapping.setting()).isPresent()) {
+                values.put(name, mapping.text(own));
+            }
+        });
+        return values;
     }
 
     /**
      * Returns the change that resets some settings of a topic, and then gives it new values.
      *
-     * @throws InvalidConfigurationException if a name is unknown, or a value is invalid or cannot be honoured
+     * @throws InvalidConfigurationException if a name is unknown or a value is invalid
      */
-    static TopicConfig change(TopicConfig current, Map<String, String> values, Collection<String> resets) {
+    ConfigChange change(String topic, TopicConfig current, Map<String, String> texts, Collection<String> resets) {
+        Map<String, Object> values = new TreeMap<>();
+        texts.forEach((name, text) -> values.put(name, ConfigDefinitions.parse(name, text)));
+        List<String> warnings = new ArrayList<>();
+        replaceUnavailablePolicy(topic, values).ifPresent(warnings::add);
+        if (values.getOrDefault(TIERED, false).equals(true)) {
+            warnings.add(TIERED + " has no effect; to tier the topic, use 'mq topic alter --local-retention'");
+        }
         TopicConfig change = TopicConfig.DEFAULTS;
         SortedMap<String, String> stored = new TreeMap<>();
         for (String name : resets) {
-            if (MAPPED.containsKey(definition(name).name)) {
+            if (MAPPED.containsKey(ConfigDefinitions.of(name).name)) {
                 change = change.withReset(MAPPED.get(name).setting());
             } else {
                 stored.put(name, "");
             }
         }
-        for (Map.Entry<String, String> entry : values.entrySet()) {
-            ConfigKey key = definition(entry.getKey());
-            Object value = parse(key, entry.getValue());
+        int nodeBytesMax = defaults.values().messageBytesMax().orElseThrow();
+        if (values.get(BYTES_MAX) instanceof Integer bytes && bytes > nodeBytesMax) {
+            // mq's setting cannot hold the value, so the topic follows the node's limit.
+            change = change.withReset(TopicSetting.MESSAGE_BYTES_MAX);
+            stored.put(BYTES_MAX, values.remove(BYTES_MAX).toString());
+            warnings.add(
+                    "%s is %d, but the node's limit of %d bytes applies; for larger records, raise mq.limits.message-bytes-max"
+                            .formatted(BYTES_MAX, bytes, nodeBytesMax));
+        } else if (stored(current).containsKey(BYTES_MAX)
+                && (values.containsKey(BYTES_MAX) || resets.contains(BYTES_MAX))) {
+            stored.put(BYTES_MAX, "");
+        }
+        for (Map.Entry<String, Object> entry : values.entrySet()) {
+            ConfigKey key = ConfigDefinitions.of(entry.getKey());
             if (MAPPED.containsKey(key.name)) {
-                change = MAPPED.get(key.name).set(change, value);
+                change = MAPPED.get(key.name).set(change, entry.getValue());
             } else {
-                stored.put(key.name, ConfigDef.convertToString(value, key.type));
+                stored.put(key.name, ConfigDef.convertToString(entry.getValue(), key.type));
             }
         }
         if (!stored.isEmpty()) {
             change = change.with(TopicSetting.KAFKA_CONFIG, new KafkaTopicConfig(stored));
         }
         requireLagsInOrder(current.with(change));
-        return change;
+        return new ConfigChange(change, warnings);
     }
 
-    private static Object parse(ConfigKey key, String text) {
-        if (text == null) {
-            throw new InvalidConfigurationException(key.name + " needs a value");
+    /** Replaces a policy that the topic cannot have by one that keeps at least the same records, and returns a warning. */
+    private static Optional<String> replaceUnavailablePolicy(String topic, Map<String, Object> values) {
+        List<?> policies = (List<?>) values.getOrDefault(POLICY, List.of(CLEANUP_POLICY_DELETE));
+        boolean compactsDeadLetters =
+                policies.contains(CLEANUP_POLICY_COMPACT) && topic.endsWith(Names.DEAD_LETTER_SUFFIX);
+        if (!policies.isEmpty() && !compactsDeadLetters) {
+            return Optional.empty();
         }
-        try {
-            Object value = ConfigDef.parseType(key.name, text, key.type);
-            if (key.validator != null) {
-                key.validator.ensureValid(key.name, value);
-            }
-            if (key.name.equals(TIERED) && (Boolean) value) {
-                throw new InvalidConfigurationException(
-                        TIERED + " must be false; to tier a topic, set its local retention with mq's own tools");
-            }
-            return value;
-        } catch (ConfigException e) {
-            throw new InvalidConfigurationException(e.getMessage(), e);
+        values.put(POLICY, List.of(CLEANUP_POLICY_DELETE));
+        boolean keepsAll = !policies.contains(CLEANUP_POLICY_DELETE);
+        if (keepsAll) {
+            values.putAll(Map.of("retention.ms", -1L, "retention.bytes", -1L));
         }
+        return Optional.of("%s is stored as 'delete'%s, because %s"
+                .formatted(
+                        POLICY,
+                        keepsAll ? " with unlimited retention" : "",
+                        compactsDeadLetters
+                                ? "a dead-letter topic cannot be compacted; for compaction, use a name without '.dlq'"
+                                : "it cannot be empty"));
     }
 
     /** Ignores the default maximum, which is shorter than Kafka's. */

@@ -5,6 +5,7 @@ import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
+import io.mq.kafka.api.UnsupportedUses;
 import io.mq.kafka.metadata.KafkaNodes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ public final class GroupApis implements AutoCloseable {
 
     private final GroupRequests requests;
     private final KafkaNodes nodes;
+    private final UnsupportedUses unsupported = new UnsupportedUses();
 
     public GroupApis(Broker broker, Configuration configuration, KafkaNodes nodes) {
         this.requests = new GroupRequests(broker, new Coordinators(broker, configuration));
@@ -65,6 +67,11 @@ public final class GroupApis implements AutoCloseable {
     }
 
     private FindCoordinatorResponseData.Coordinator find(Call call, byte type, String key) {
+        if (type == CoordinatorType.TRANSACTION.id()) {
+            unsupported.logTransaction(call, key);
+        } else if (type == CoordinatorType.SHARE.id()) {
+            unsupported.log(call, "uses a share group; use a consumer group, or one of mq's queue groups");
+        }
         if (type != CoordinatorType.GROUP.id()) {
             return refusal(key, ONLY_GROUPS);
         }

@@ -16,11 +16,13 @@ import io.mq.core.message.TopicConfig;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
+import io.mq.kafka.api.UnsupportedUses;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.EndpointType;
@@ -50,6 +52,14 @@ public final class MetadataApis {
 
     /** The first version in which a topic may be given by its id. */
     private static final int TOPIC_ID_VERSION = 12;
+
+    /** Kafka keeps its own state in these. If they were empty, a tool that reads them would report that there is none. */
+    private static final Set<String> INTERNAL_TOPICS = Set.of(
+            "__consumer_offsets",
+            "__transaction_state",
+            "__share_group_state",
+            "__cluster_metadata",
+            "__remote_log_metadata");
 
     /** What a request has found for one topic: either the topic, or an error. */
     private record Found(MetadataResponseTopic entry, Optional<Topic> topic) {
@@ -81,6 +91,7 @@ public final class MetadataApis {
     private final ShardAvailability availability;
     private final boolean createsTopics;
     private final int defaultPartitions;
+    private final UnsupportedUses unsupported = new UnsupportedUses();
 
     public MetadataApis(Broker broker, Configuration configuration, KafkaNodes nodes) {
         this.topics = broker.topics();
@@ -164,6 +175,11 @@ public final class MetadataApis {
             // A late reply to a deleted temporary destination must not bring it back for good.
             boolean isCreatable = createsTopics && mayCreate && wanted.name() != null && !Claim.isTemporaryName(name);
             if (e.reason() != Reason.TOPIC_NOT_FOUND || !isCreatable) {
+                throw e;
+            }
+            if (INTERNAL_TOPICS.contains(name)) {
+                unsupported.log(
+                        call, "asks for Kafka's internal topic %s; use the admin API or mq's metrics".formatted(name));
                 throw e;
             }
             return call.session()

@@ -9,7 +9,7 @@ import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
-import io.mq.kafka.api.ThrottledWarning;
+import io.mq.kafka.api.UnsupportedUses;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +38,7 @@ public final class ProduceApis {
 
     private final Broker broker;
     private final RandomGenerator random = new SecureRandom();
-    private final ThrottledWarning transactions = new ThrottledWarning(
-            ProduceApis.class,
-            "Refused the transactional id of the Kafka client at {0}, because mq does not support Kafka''s transactions; remove transactional.id, or set processing.guarantee to at_least_once");
+    private final UnsupportedUses unsupported = new UnsupportedUses();
 
     public ProduceApis(Broker broker) {
         this.broker = broker;
@@ -55,6 +53,9 @@ public final class ProduceApis {
     }
 
     private CompletableFuture<ProduceResponseData> produce(Call call, ProduceRequestData request) {
+        if (request.transactionalId() != null) {
+            unsupported.logTransaction(call, request.transactionalId());
+        }
         return new Production(broker, call, call.state(ProducerConnection.class, ProducerConnection::new), request)
                 .start();
     }
@@ -65,7 +66,7 @@ public final class ProduceApis {
         if (request.transactionalId() == null) {
             response.setProducerId(random.nextLong(1, Long.MAX_VALUE)).setProducerEpoch((short) 0);
         } else {
-            transactions.log(call.clientAddress());
+            unsupported.logTransaction(call, request.transactionalId());
             // librdkafka retries every code that would describe the cause better.
             response.setErrorCode(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code())
                     .setProducerId(RecordBatch.NO_PRODUCER_ID)

@@ -230,7 +230,7 @@ final class Production {
             return InboundConverter.convert(
                     produced,
                     partition.topic(),
-                    session.limits().messageBytesMax(partition.topic()),
+                    session.limits().messageBytesMax(),
                     bytesMax,
                     broker.clock().latest().millis());
         }

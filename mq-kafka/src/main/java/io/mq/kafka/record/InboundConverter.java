@@ -4,7 +4,9 @@ import io.mq.batch.BatchBuilder;
 import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
+import io.mq.core.message.KafkaTopicConfig;
 import io.mq.core.message.Topic;
+import io.mq.core.message.TopicSetting;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,7 +17,6 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.ByteUtils;
@@ -33,7 +34,9 @@ public final class InboundConverter {
     private static final int RECORD_BYTES_MIN = 7;
 
     private final Topic topic;
-    private final int messageBytesMax;
+    private final Compression codec;
+    private final int nodeBytesMax;
+    private final long messageBytesMax;
     private final long nowMillis;
     private final boolean needsKey;
     private final boolean keepsCreateTime;
@@ -44,10 +47,21 @@ public final class InboundConverter {
     /** The error of the first refused record, or null. */
     private ApiException refusal;
 
-    private InboundConverter(Topic topic, int messageBytesMax, long nowMillis) {
+    private InboundConverter(ProducedBatch batch, Topic topic, int nodeBytesMax, long nowMillis) {
         RecordSettings settings = RecordSettings.of(topic);
         this.topic = topic;
-        this.messageBytesMax = messageBytesMax;
+        Compression sent = KafkaTopicConfig.storedCodec(batch.codec().name).orElseThrow();
+        // The broker compresses an uncompressed batch later, as it does for any producer.
+        this.codec = sent == Compression.NONE
+                ? sent
+                : settings.config().compression().orElse(sent);
+        long topicBytesMax = topic.config()
+                .get(TopicSetting.MESSAGE_BYTES_MAX)
+                .map(Integer::longValue)
+                .orElseGet(settings::messageBytesMax);
+        boolean fitsCompressed = codec != Compression.NONE && batch.sizeInBytes() <= topicBytesMax;
+        this.nodeBytesMax = nodeBytesMax;
+        this.messageBytesMax = fitsCompressed ? nodeBytesMax : Math.min(topicBytesMax, nodeBytesMax);
         this.nowMillis = nowMillis;
         this.needsKey = topic.config().isCompacted();
         this.keepsCreateTime = !settings.usesAppendTime();
@@ -58,13 +72,14 @@ public final class InboundConverter {
     /**
      * Converts a batch. This needs about three times {@code batchBytesMax} in memory at most.
      *
+     * @param nodeBytesMax limits each uncompressed record. The topic's limit does too, unless the compressed batch fits it
      * @return empty if the uncompressed records exceed {@code batchBytesMax} in either format
      * @throws ApiException if the batch is malformed or a record is too large
      * @throws RefusedRecordsException if the topic does not accept some of the records
      */
     public static Optional<RecordBatch> convert(
-            ProducedBatch batch, Topic topic, int messageBytesMax, int batchBytesMax, long nowMillis) {
-        InboundConverter converter = new InboundConverter(topic, messageBytesMax, nowMillis);
+            ProducedBatch batch, Topic topic, int nodeBytesMax, int batchBytesMax, long nowMillis) {
+        InboundConverter converter = new InboundConverter(batch, topic, nodeBytesMax, nowMillis);
         try {
             return batch.records(batchBytesMax).flatMap(records -> converter.convert(batch, records, batchBytesMax));
         } catch (BufferUnderflowException | IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -76,7 +91,7 @@ public final class InboundConverter {
     private Optional<RecordBatch> convert(ProducedBatch batch, ByteBuffer records, int batchBytesMax) {
         int count = batch.count();
         long estimate = records.remaining() + (long) RECORD_BYTES_MIN * Math.min(count, records.remaining());
-        BatchBuilder builder = new BatchBuilder(storedAs(batch.codec()), (int) Math.min(estimate, batchBytesMax));
+        BatchBuilder builder = new BatchBuilder(codec, (int) Math.min(estimate, batchBytesMax));
         for (int index = 0; index < count; index++) {
             DefaultRecord record = readRecord(records, batch.baseTimestamp());
             check(record, index);
@@ -98,15 +113,6 @@ public final class InboundConverter {
         }
         // Compression can enlarge random data.
         return converted.sizeInBytes() > batchBytesMax ? Optional.empty() : Optional.of(converted);
-    }
-
-    /** mq's clients read only two codecs, so each of the others is replaced by the one with a similar cost. */
-    private static Compression storedAs(CompressionType codec) {
-        return switch (codec) {
-            case NONE -> Compression.NONE;
-            case LZ4, SNAPPY -> Compression.LZ4;
-            case ZSTD, GZIP -> Compression.ZSTD;
-        };
     }
 
     /** Kafka's parser creates as many header objects as a record claims and the buffer allows, so limit both first. */
@@ -138,9 +144,7 @@ public final class InboundConverter {
 
     private void check(DefaultRecord record, int index) {
         if (record.sizeInBytes() > messageBytesMax && contentBytes(record) > messageBytesMax) {
-            throw new RecordTooLargeException(
-                    "record %d has %d bytes, but topic '%s' allows %d; send smaller records or raise max.message.bytes"
-                            .formatted(index, contentBytes(record), topic.name(), messageBytesMax));
+            throw tooLarge(index, contentBytes(record));
         }
         boolean lacksKey = needsKey && !record.hasKey();
         if (!lacksKey && isTimely(record.timestamp())) {
@@ -157,6 +161,15 @@ public final class InboundConverter {
                             "record %d has the timestamp %d, which is further from the broker's time %d than message.timestamp.before.max.ms or message.timestamp.after.max.ms of topic '%s' allows"
                                     .formatted(index, record.timestamp(), nowMillis, topic.name()));
         }
+    }
+
+    private RecordTooLargeException tooLarge(int index, long bytes) {
+        String limit = bytes > nodeBytesMax
+                ? "the node allows %d whatever max.message.bytes says; send smaller records or raise mq.limits.message-bytes-max"
+                        .formatted(nodeBytesMax)
+                : "topic '%s' allows %d; compress the batch to that size or raise max.message.bytes"
+                        .formatted(topic.name(), messageBytesMax);
+        return new RecordTooLargeException("record %d has %d bytes, but %s".formatted(index, bytes, limit));
     }
 
     private static long contentBytes(DefaultRecord record) {

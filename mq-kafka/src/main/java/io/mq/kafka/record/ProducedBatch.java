@@ -80,6 +80,11 @@ public final class ProducedBatch {
         return batch.baseSequence();
     }
 
+    /** Returns the size as sent, which is what Kafka compares with {@code max.message.bytes}. */
+    int sizeInBytes() {
+        return batch.sizeInBytes();
+    }
+
     int count() {
         return batch.countOrNull();
     }

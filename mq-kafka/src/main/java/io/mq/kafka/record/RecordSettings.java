@@ -11,6 +11,9 @@ import org.apache.kafka.common.record.internal.CompressionType;
 /** A topic's Kafka settings that affect the conversion of records. A value that cannot be parsed counts as unset. */
 public record RecordSettings(KafkaTopicConfig config) {
 
+    /** Before Kafka 4.0, this is the default of both limits on timestamps. */
+    public static final String TIMESTAMP_DIFFERENCE_MAX = "message.timestamp.difference.max.ms";
+
     public static RecordSettings of(Topic topic) {
         return new RecordSettings(topic.config().get(TopicSetting.KAFKA_CONFIG).orElse(KafkaTopicConfig.NONE));
     }
@@ -28,12 +31,21 @@ public record RecordSettings(KafkaTopicConfig config) {
                 .orElse(CompressionType.NONE);
     }
 
+    /** Returns a {@code max.message.bytes} that was above the node's limit when it was set. That limit may have risen. */
+    long messageBytesMax() {
+        return limit(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
+    }
+
     long ageMillisMax() {
-        return limit(TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG);
+        return timestampLimit(TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG);
     }
 
     long leadMillisMax() {
-        return limit(TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG);
+        return timestampLimit(TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG);
+    }
+
+    private long timestampLimit(String name) {
+        return limit(value(name).isEmpty() ? TIMESTAMP_DIFFERENCE_MAX : name);
     }
 
     private long limit(String name) {

@@ -1,12 +1,14 @@
 package io.mq.kafka.transport;
 
 import io.mq.kafka.api.Api;
+import io.mq.kafka.api.Call;
+import io.mq.kafka.api.UnsupportedUses;
 import io.mq.kafka.auth.Login;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -15,10 +17,11 @@ import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The requests that a listener serves, including those that set up a connection. Immutable. */
+/** The requests that a listener serves, including those that set up a connection. Thread-safe. */
 final class ApiTable {
 
     private final Map<ApiKeys, Api<?>> apis = new EnumMap<>(ApiKeys.class);
+    private final UnsupportedUses unsupported = new UnsupportedUses();
 
     ApiTable(List<Api<?>> served) {
         served.forEach(this::add);
@@ -58,13 +61,26 @@ final class ApiTable {
         return versions().setErrorCode(Errors.UNSUPPORTED_VERSION.code());
     }
 
-    /** @throws UnsupportedVersionException if the request or its version is not served */
-    Api<?> get(short id, short version) {
-        Api<?> api = ApiKeys.hasId(id) ? apis.get(ApiKeys.forId(id)) : null;
-        if (api == null || !api.serves(version)) {
-            throw new UnsupportedVersionException("version %d of request %d is not served".formatted(version, id));
-        }
-        return api;
+    /** Returns empty if the request or its version is not served. */
+    Optional<Api<?>> find(short id, short version) {
+        return find(id).filter(api -> api.serves(version));
+    }
+
+    private Optional<Api<?>> find(short id) {
+        return Optional.ofNullable(ApiKeys.hasId(id) ? apis.get(ApiKeys.forId(id)) : null);
+    }
+
+    void logNotServed(Call call, short id) {
+        String name = ApiKeys.hasId(id) ? ApiKeys.forId(id).name : "request " + id;
+        String cause = find(id).map(api -> "mq serves versions %d to %d; %s"
+                        .formatted(
+                                api.versionMin(),
+                                api.versionMax(),
+                                call.version() < api.versionMin()
+                                        ? "upgrade the client, or configure it for a newer Kafka"
+                                        : "configure the client for an older Kafka"))
+                .orElse("mq does not serve that request; turn off the feature that needs it");
+        unsupported.log(call, "sent %s version %d, but %s".formatted(name, call.version(), cause));
     }
 
     private ApiVersionsResponseData versions() {

@@ -46,6 +46,9 @@ final class Exchange implements Call {
 
     private static final ListenerName LISTENER = new ListenerName("KAFKA");
 
+    /** Ends with the client id. Later versions only append to it, so it can be read from any request. */
+    private static final short COMMON_HEADER_VERSION = 1;
+
     /** Clients give up after these errors. They retry after an unknown topic or partition. */
     private static final Set<Errors> DENIALS = Set.of(
             Errors.TOPIC_AUTHORIZATION_FAILED, Errors.GROUP_AUTHORIZATION_FAILED, Errors.CLUSTER_AUTHORIZATION_FAILED);
@@ -123,8 +126,16 @@ final class Exchange implements Call {
             end(() -> encode(apis.unsupportedVersion()));
             return;
         }
-        Api<?> api = apis.get(id, version);
         RequestReader reader = new RequestReader(bytes);
+        Api<?> api = apis.find(id, version).orElse(null);
+        if (api == null) {
+            header = new RequestHeader(new RequestHeaderData(reader, COMMON_HEADER_VERSION), COMMON_HEADER_VERSION);
+            apis.logNotServed(this, id);
+            connection.traffic().malformed();
+            closeConnection("its request is not served");
+            end(() -> null);
+            return;
+        }
         short headerVersion = api.key().requestHeaderVersion(version);
         header = new RequestHeader(new RequestHeaderData(reader, headerVersion), headerVersion);
         AbstractRequest request = AbstractRequest.parseRequest(api.key(), version, reader).request;

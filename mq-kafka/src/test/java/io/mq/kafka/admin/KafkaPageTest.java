@@ -55,7 +55,7 @@ class KafkaPageTest {
 
     @Test
     void everySettingIsListedAccordingToItsEffect() throws IOException {
-        List<String> all = TopicConfigs.names();
+        List<String> all = ConfigDefinitions.NAMES;
 
         assertThat(settingsIn("Settings without effect"))
                 .containsExactlyInAnyOrderElementsOf(

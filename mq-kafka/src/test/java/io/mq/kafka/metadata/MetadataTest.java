@@ -163,4 +163,15 @@ class MetadataTest {
                                 .toList())))
                 .containsExactly(Errors.UNKNOWN_TOPIC_ID, Errors.NONE, Errors.UNKNOWN_TOPIC_ID);
     }
+
+    @Test
+    void internalTopicsOfKafkaAreNotAutoCreatedButAnExistingOneIsServed() {
+        MetadataRequestData request = request("__consumer_offsets", "__transaction_state", "__share_group_state");
+
+        assertThat(errors(request)).containsOnly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(kafka.broker().topics().find("__consumer_offsets")).isEmpty();
+
+        create("__consumer_offsets", 1);
+        assertThat(errors(request("__consumer_offsets", "__ordinary"))).containsOnly(Errors.NONE);
+    }
 }

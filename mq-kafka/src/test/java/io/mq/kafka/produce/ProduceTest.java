@@ -53,6 +53,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProduceTest {
 
@@ -192,9 +194,10 @@ class ProduceTest {
         assertThat(values(kafka, compacted)).isEmpty();
     }
 
-    @Test
-    void topicCanLimitTheAgeOfTimestamps() {
-        String strict = topic(kafka, setting("message.timestamp.before.max.ms", "86400000"));
+    @ParameterizedTest
+    @ValueSource(strings = {"message.timestamp.before.max.ms", "message.timestamp.difference.max.ms"})
+    void topicCanLimitTheAgeOfTimestamps(String name) {
+        String strict = topic(kafka, setting(name, "86400000"));
 
         assertThat(error(produce(client, strict, batch("from 1970")))).isEqualTo(Errors.INVALID_TIMESTAMP);
     }

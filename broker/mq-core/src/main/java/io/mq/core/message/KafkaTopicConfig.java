@@ -1,12 +1,13 @@
 package io.mq.core.message;
 
+import io.mq.batch.Compression;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The Kafka settings of a topic that have no {@link TopicSetting} of their own. Only the Kafka listener reads them. */
+/** The Kafka settings of a topic that have no {@link TopicSetting} of their own. */
 public record KafkaTopicConfig(SortedMap<String, String> values) {
 
     public static final KafkaTopicConfig NONE = new KafkaTopicConfig(new TreeMap<>());
@@ -27,6 +28,21 @@ public record KafkaTopicConfig(SortedMap<String, String> values) {
 
     public Optional<String> find(String name) {
         return Optional.ofNullable(values.get(name));
+    }
+
+    /** Returns the codec in which {@code compression.type} has batches stored, or empty if the producer chooses. */
+    public Optional<Compression> compression() {
+        return find("compression.type").map(String::trim).flatMap(KafkaTopicConfig::storedCodec);
+    }
+
+    /** mq's clients read only two of Kafka's codecs, so each of the others is replaced by one with a similar cost. */
+    public static Optional<Compression> storedCodec(String name) {
+        return switch (name) {
+            case "none", "uncompressed" -> Optional.of(Compression.NONE);
+            case "lz4", "snappy" -> Optional.of(Compression.LZ4);
+            case "zstd", "gzip" -> Optional.of(Compression.ZSTD);
+            default -> Optional.empty();
+        };
     }
 
     /**

@@ -55,6 +55,16 @@ public record Topic(
         return new Topic(id, name, newPartitions, newConfig, segmentBytes, createdAt, shards, placement);
     }
 
+    /**
+     * Returns the topic without its own limit on the message size, to validate a message that is exempt from it. A topic
+     * can hold larger messages: the limit may have been lowered, and for Kafka producers it applies to compressed bytes.
+     */
+    public Topic withoutSizeLimit() {
+        return config.messageBytesMax().isEmpty()
+                ? this
+                : with(partitions, config.withOptional(TopicSetting.MESSAGE_BYTES_MAX, Optional.empty()));
+    }
+
     public Topic with(Placement newPlacement) {
         return new Topic(id, name, partitions, config, segmentBytes, createdAt, shards, newPlacement);
     }

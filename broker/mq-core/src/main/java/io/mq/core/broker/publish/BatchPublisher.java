@@ -137,8 +137,8 @@ public final class BatchPublisher {
     }
 
     /**
-     * Publishes a batch that the Kafka listener has converted. If the batch has a producer id, its sequence number is
-     * checked by {@linkplain KafkaSequences Kafka's rules}.
+     * Publishes a batch that the Kafka listener has converted, and checked against the topic's size limit. If the batch
+     * has a producer id, its sequence number is checked by {@linkplain KafkaSequences Kafka's rules}.
      */
     public CompletableFuture<Published> publishFromKafka(Topic topic, int partition, RecordBatch batch) {
         Shard shard = shards.of(topic, Catalog.require(topic, partition).partition());
@@ -147,7 +147,13 @@ public final class BatchPublisher {
             limiter.requireRoomForProducer(batch.producerId(), topic, shard);
             batch.stampProducer(batch.producerId(), KafkaSequences.mark(batch.producerEpoch()), batch.baseSequence());
         }
-        return publish(topic, OptionalInt.of(partition), batch, Optional.empty(), Due.NOW, Optional.empty());
+        return publish(
+                topic.withoutSizeLimit(),
+                OptionalInt.of(partition),
+                batch,
+                Optional.empty(),
+                Due.NOW,
+                Optional.empty());
     }
 
     private CompletableFuture<Published> publish(

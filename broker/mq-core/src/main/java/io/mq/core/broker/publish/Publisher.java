@@ -62,7 +62,7 @@ public final class Publisher {
     private CompletableFuture<Published> publish(Topic topic, PublishRequest request) {
         appender.requireAvailable(request.durability(), request.deduplicationId());
         if (request.isDeadLetter()) {
-            requireStorable(topic, request.record());
+            requireStorable(topic.withoutSizeLimit(), request.record());
             if (topics.find(topic.name() + Names.DEAD_LETTER_SUFFIX).isEmpty()) {
                 appender.requireAppendable(request.due());
             }

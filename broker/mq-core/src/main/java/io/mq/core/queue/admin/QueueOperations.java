@@ -184,7 +184,9 @@ public final class QueueOperations {
                             .orElse(record)
                             .without(header -> removedHeaders.contains(header.name()))
                             .with(headers);
-                    context.host().requirePublishable(topic, edited);
+                    boolean isExempt = record.sizeInBytes()
+                            > topic.config().messageBytesMax().orElse(Integer.MAX_VALUE);
+                    context.host().requirePublishable(isExempt ? topic.withoutSizeLimit() : topic, edited);
                     return edited;
                 }));
     }

@@ -1,4 +1,4 @@
-package io.mq.grpc;
+package io.mq.core;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -6,6 +6,7 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 
 /** Records the log messages of mq and of its libraries. */
 public final class LogRecorder extends Handler implements AutoCloseable {
@@ -30,7 +31,9 @@ public final class LogRecorder extends Handler implements AutoCloseable {
     @Override
     public void publish(LogRecord record) {
         if (isLoggable(record)) {
-            texts.add("%s: %s %s".formatted(record.getLoggerName(), record.getMessage(), record.getThrown()));
+            texts.add("%s: %s %s"
+                    .formatted(
+                            record.getLoggerName(), new SimpleFormatter().formatMessage(record), record.getThrown()));
         }
     }
 
