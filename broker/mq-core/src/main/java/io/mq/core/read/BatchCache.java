@@ -23,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * A read cache for consumers that take a few messages at a time from large batches. A batch can only be verified,
@@ -44,7 +45,7 @@ final class BatchCache {
     private static final int PIECE_BYTES = 32 << 10;
 
     /** A batch up to this decompressed size is not split, because it is cheap to read again. */
-    private static final int SMALL_BYTES_MAX = 128 << 10;
+    static final int SMALL_BYTES_MAX = 128 << 10;
 
     /**
      * The maximum total decompressed size of the batches in one read. A read exceeds this size only if the caller asks
@@ -117,7 +118,8 @@ final class BatchCache {
      * Reads from the log at the cursor. For a large batch, returns only a piece: a small batch split from it that
      * contains the cursor's offset. Disk reads use a buffer from {@code buffers}.
      *
-     * @param prefersWhole if true, a large batch is returned unsplit when the cursor is at its first record
+     * @param prefersWhole if true, cached pieces are not used when the cursor is at a batch's first record
+     * @param splits decides by the header of a large stored batch whether to split it
      */
     LogSlice read(
             PartitionId partition,
@@ -125,7 +127,8 @@ final class BatchCache {
             LogCursor cursor,
             int bytesMax,
             IntFunction<ByteBuffer> buffers,
-            boolean prefersWhole)
+            boolean prefersWhole,
+            Predicate<RecordBatch> splits)
             throws IOException, OffsetOutOfRangeException {
         Key wanted = new Key(log.replacements().contentVersion(), partition, cursor.nextOffset());
         Optional<Piece> cached = find(wanted)
@@ -140,7 +143,7 @@ final class BatchCache {
             return small;
         }
         RecordBatch large = slice.batches().get(0);
-        if (large.count() == 1 || (prefersWhole && large.baseOffset() == wanted.offset())) {
+        if (!LargeBatches.isSplittable(large) || !splits.test(large)) {
             return slice.first(1);
         }
         if (large.uncompressedSize() <= CONCURRENT_BYTES_MAX) {
@@ -169,7 +172,7 @@ final class BatchCache {
                 && offset < stored.nextOffset()) {
             long records = (long) stored.count() * BACKWARD_BYTES / stored.uncompressedSize();
             LogCursor cursor = new LogCursor(Math.max(stored.baseOffset(), offset - records));
-            var unused = read(partition, log, cursor, PIECE_BYTES, ByteBuffer::allocate, false);
+            var unused = read(partition, log, cursor, PIECE_BYTES, ByteBuffer::allocate, false, batch -> true);
         }
     }
 

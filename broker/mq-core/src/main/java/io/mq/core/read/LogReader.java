@@ -1,5 +1,6 @@
 package io.mq.core.read;
 
+import io.mq.batch.RecordBatch;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
@@ -67,11 +68,27 @@ public final class LogReader {
 
     /** Reads for a sequential reader, which then {@linkplain ReadSlice#advance advances} its cursor. */
     public ReadResult<ReadSlice> read(LogCursor cursor, int bytesMax, LargeBatches large) {
-        boolean prefersWhole = large == LargeBatches.SPLIT_IF_RESUMED;
-        return attempt(() -> decrypt(
-                large == LargeBatches.WHOLE
-                        ? log.read(cursor, bytesMax, readBuffers)
-                        : shared.cache.read(partition, log, cursor, bytesMax, readBuffers, prefersWhole)));
+        return switch (large) {
+            case WHOLE -> attempt(() -> decrypt(log.read(cursor, bytesMax, readBuffers)));
+            case SPLIT -> readCached(cursor, bytesMax, false, batch -> true);
+            case SPLIT_IF_RESUMED -> read(cursor, bytesMax, batch -> batch.baseOffset() != cursor.nextOffset());
+        };
+    }
+
+    /**
+     * Reads for a sequential reader that chooses for each large batch whether to split it. In the middle of a batch, it
+     * gets a piece anyway if that is cached.
+     *
+     * @param splits may use only the batch's header
+     */
+    public ReadResult<ReadSlice> read(LogCursor cursor, int bytesMax, Predicate<RecordBatch> splits) {
+        return readCached(cursor, bytesMax, true, splits);
+    }
+
+    private ReadResult<ReadSlice> readCached(
+            LogCursor cursor, int bytesMax, boolean prefersWhole, Predicate<RecordBatch> splits) {
+        return attempt(
+                () -> decrypt(shared.cache.read(partition, log, cursor, bytesMax, readBuffers, prefersWhole, splits)));
     }
 
     /**

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A fetch from several partitions.
  *
- * @param partitions read in this order; a client moves those that returned records to the end of its next request
+ * @param partitions read in this order, until the response is full
  * @param bytesMin the fetch waits until about this many bytes are available
  * @param bytesMax the maximum size of all records; the first record is returned even if it is larger
  * @param recordsMax the maximum number of records; at least 1

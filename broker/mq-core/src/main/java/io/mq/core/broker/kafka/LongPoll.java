@@ -14,6 +14,9 @@ import java.util.concurrent.TimeUnit;
  * the wait time has passed. It then reads each partition once, which is a <em>round</em>. A round that finds only
  * expired records, or only segments that must be downloaded, is followed by another round or another wait.
  *
+ * <p>As in Kafka, a partition's first batch counts against the partition's limit with its stored size, and not at all if
+ * it is the response's first. Only a single record may exceed the request's limit.
+ *
  * <p>The steps run one after another on the delivery threads. Any thread may call {@link #end}.
  */
 final class LongPoll {
@@ -27,7 +30,13 @@ final class LongPoll {
      */
     private static final Duration SKIP_MAX = Duration.ofSeconds(10);
 
-    /** The most bytes per partition and response, which is also the clients' default. */
+    /** The size at which a response is full. Clients ask for 50 MiB by default, which one slow client could hold. */
+    private static final int RESPONSE_BYTES_MAX = 4 << 20;
+
+    /** The most bytes for a response's first batch. The largest batch that a node accepts by default has 8 MiB. */
+    private static final int BATCH_BYTES_MAX = 10 << 20;
+
+    /** The largest share of a partition, which is also the clients' default limit. */
     private static final int PARTITION_BYTES_MAX = 1 << 20;
 
     /** Partitions share the response equally, but a smaller part would cost more to read than it returns. */
@@ -68,8 +77,10 @@ final class LongPoll {
 
     CompletableFuture<Void> start() {
         after(
-                CompletableFuture.allOf(
-                        partitions.stream().map(PartitionFetch::opened).toArray(CompletableFuture[]::new)),
+                CompletableFuture.allOf(partitions.stream()
+                        .filter(PartitionFetch::isBeyondEnd)
+                        .map(PartitionFetch::catchUp)
+                        .toArray(CompletableFuture[]::new)),
                 this::poll);
         return done;
     }
@@ -110,7 +121,7 @@ final class LongPoll {
     }
 
     private boolean hasEnoughBytes() {
-        long missing = request.bytesMin();
+        long missing = Math.min(request.bytesMin(), RESPONSE_BYTES_MAX);
         for (PartitionFetch partition : unread) {
             try {
                 missing -= partition.availableBytes(missing);
@@ -157,8 +168,11 @@ final class LongPoll {
                 }
                 break;
             }
-            examinedBytes += partition.read(
-                    limit, request.recordsMax() - usedRecords, bytes -> allowsFirst(partition, bytes), output);
+            if (!partition.read(limit, request.recordsMax() - usedRecords, new PartitionRoom(partition), output)) {
+                // Looking for a smaller batch could read one of every partition in vain.
+                break;
+            }
+            examinedBytes += partition.examinedBytes();
             usedBytes += partition.sizeInBytes();
             spareBytes -= Math.min(spareBytes, partition.sizeInBytes());
             usedRecords += partition.count();
@@ -170,22 +184,48 @@ final class LongPoll {
     }
 
     private boolean hasRoom() {
-        return usedBytes == 0 || (usedBytes < request.bytesMax() && usedRecords < request.recordsMax());
+        return usedBytes == 0 || (remainingBytes() > 0 && usedRecords < request.recordsMax());
+    }
+
+    private int remainingBytes() {
+        return Math.min(request.bytesMax(), RESPONSE_BYTES_MAX) - usedBytes;
     }
 
     private int limitOf(PartitionFetch partition) {
-        int remaining = request.bytesMax() - usedBytes;
+        int remaining = remainingBytes();
         int share = Math.min(remaining, Math.max(PARTITION_SHARE_MIN, remaining / unread.size()));
         return Math.max(1, Math.min(share, Math.min(partition.bytesMax, PARTITION_BYTES_MAX)));
     }
 
-    /** A partition's first record may exceed its share. The response's first record may exceed every limit. */
-    private boolean allowsFirst(PartitionFetch partition, int bytes) {
-        if (usedBytes > 0) {
-            return bytes <= Math.min(partition.bytesMax, request.bytesMax() - usedBytes) && trySpare(bytes);
+    private final class PartitionRoom implements RecordCollector.Room {
+
+        private final PartitionFetch partition;
+
+        PartitionRoom(PartitionFetch partition) {
+            this.partition = partition;
         }
-        lackingBytes = trySpare(bytes) ? 0 : bytes;
-        return lackingBytes == 0;
+
+        @Override
+        public boolean isEmpty() {
+            return usedBytes == 0;
+        }
+
+        @Override
+        public boolean allowsRecord(int bytes) {
+            if (!isEmpty()) {
+                return allowsBatch(bytes, bytes);
+            }
+            lackingBytes = trySpare(bytes) ? 0 : bytes;
+            return lackingBytes == 0;
+        }
+
+        @Override
+        public boolean allowsBatch(int storedBytes, long bytes) {
+            boolean fits = isEmpty()
+                    ? bytes <= Math.min(request.bytesMax(), BATCH_BYTES_MAX)
+                    : storedBytes <= partition.bytesMax && bytes <= remainingBytes();
+            return fits && trySpare((int) bytes);
+        }
     }
 
     /** Reserves memory so that at least this many bytes are spare. */

@@ -8,16 +8,15 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
 import io.mq.core.read.LargeBatches;
 import io.mq.core.read.LogReader;
-import io.mq.core.read.OffsetRecord;
 import io.mq.core.read.ReadResult;
 import io.mq.core.storage.cache.SegmentNotCachedException;
 import io.mq.core.storage.segment.LogSlice;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntPredicate;
 
 /** One partition of a fetch, and then its result. It is used by one thread at a time. */
 public final class PartitionFetch {
@@ -25,10 +24,15 @@ public final class PartitionFetch {
     /** The size of the smallest record in Kafka's format. */
     private static final int RECORD_BYTES_MIN = 7;
 
+    private static final int ANY_TOPIC_ID = -1;
+
     private final String topic;
     private final int number;
     private final long offset;
     final int bytesMax;
+
+    /** Tells the topic from a later one of the same name. */
+    private int topicId = ANY_TOPIC_ID;
 
     private KafkaLogs logs;
     private Shards shards;
@@ -36,9 +40,6 @@ public final class PartitionFetch {
 
     /** Null until the partition has been looked up. */
     private LedPartition partition;
-
-    /** Completes when the log is known to be recent enough to decide whether the offset is out of range. */
-    private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
 
     /** The log's end offset at the last {@link #refresh}. */
     private long seenEnd;
@@ -59,10 +60,11 @@ public final class PartitionFetch {
     private ByteBuffer records;
     private int count;
     private long oldestAppendMillis;
+    private long examinedBytes;
     private BrokerException failure;
     private boolean isUnreadable;
 
-    /** @param bytesMax the maximum size of this partition's records, unless the response's first record is larger */
+    /** @param bytesMax the maximum size of this partition's records; see {@link LongPoll} for the exceptions */
     public PartitionFetch(String topic, int number, long offset, int bytesMax) {
         this.topic = topic;
         this.number = number;
@@ -70,6 +72,12 @@ public final class PartitionFetch {
         this.bytesMax = bytesMax;
         this.nextOffset = offset;
         this.countedOffset = offset;
+    }
+
+    /** Fetches from exactly this topic, and fails if it has been deleted and created again. */
+    public PartitionFetch(Topic topic, int number, long offset, int bytesMax) {
+        this(topic.name(), number, offset, bytesMax);
+        this.topicId = topic.id();
     }
 
     public String topic() {
@@ -124,15 +132,19 @@ public final class PartitionFetch {
         shards = allShards;
         context = delivery;
         refresh();
-        // The error makes a consumer reset its position, so a deposed leader with a stale log must not report it.
-        if (failure == null && offset > seenEnd) {
-            barrier = shards.caughtUp(partition.topic(), number);
-        }
     }
 
-    /** Returns a future that completes when the partition may be read, and never fails. */
-    CompletableFuture<Void> opened() {
-        return barrier.exceptionally(cause -> {
+    /** Returns whether the offset seems out of range, which only {@link #catchUp} can confirm. */
+    boolean isBeyondEnd() {
+        return failure == null && offset > seenEnd;
+    }
+
+    /**
+     * Returns a future that completes when the log is recent, and never fails. An offset out of range makes a consumer
+     * reset its position, so a deposed leader with a stale log must not report it.
+     */
+    CompletableFuture<Void> catchUp() {
+        return shards.caughtUp(partition.topic(), number).exceptionally(cause -> {
             fail(Failures.toBrokerException(cause, "the read barrier failed"));
             return null;
         });
@@ -145,9 +157,10 @@ public final class PartitionFetch {
         }
         try {
             LedPartition current = logs.require(topic, number);
-            if (partition != null && !partition.id.equals(current.id)) {
+            if (topicId != ANY_TOPIC_ID && topicId != current.id.topicId()) {
                 throw BrokerException.topicDeleted(topic);
             }
+            topicId = current.id.topicId();
             partition = current;
             seenEnd = current.log.end();
         } catch (BrokerException e) {
@@ -226,12 +239,11 @@ public final class PartitionFetch {
     /**
      * Reads and encodes records, or skips part of a gap.
      *
-     * @param allowsFirst decides on a first record that needs more than {@code bytesLimit}, given the bytes that it needs
-     * @return the number of bytes examined
+     * @return false if the response has too little room left for the first batch
      */
-    long read(int bytesLimit, long recordsMax, IntPredicate allowsFirst, FetchOutput output) {
+    boolean read(int bytesLimit, long recordsMax, RecordCollector.Room room, FetchOutput output) {
         RecordScan scan = new RecordScan(shards.state(), context, partition, nextOffset);
-        Collector collector = new Collector(bytesLimit, recordsMax, allowsFirst, output);
+        RecordCollector collector = new RecordCollector(partition.topic(), bytesLimit, recordsMax, room, output);
         try {
             ReadResult<Boolean> read;
             do {
@@ -242,18 +254,26 @@ public final class PartitionFetch {
                     && scan.examinedBytes() - collector.sizeInBytes() < RecordScan.TASK_BYTES);
             // After some records, an obstacle is left to the client's next fetch.
             miss = read.findDownload().orElse(null);
-            if (count == 0 && miss == null) {
+            if (collector.count() == 0 && miss == null) {
                 var unused = read.orThrow();
             }
         } catch (BrokerException e) {
-            failure = count == 0 ? e : null;
+            failure = collector.count() == 0 ? e : null;
             isUnreadable = e.reason() != Reason.OFFSET_OUT_OF_RANGE;
         }
         nextOffset = scan.nextOffset();
         countedOffset = nextOffset;
         countedBytes = 0;
-        records = count == 0 ? null : collector.encoder.finish(nextOffset);
-        return scan.examinedBytes();
+        records = collector.finish(nextOffset);
+        count = collector.count();
+        oldestAppendMillis = collector.oldestAppendMillis();
+        examinedBytes = scan.examinedBytes();
+        return !collector.isDeferred();
+    }
+
+    /** Returns the uncompressed size of the batches that the last read has decoded or skipped. */
+    long examinedBytes() {
+        return examinedBytes;
     }
 
     /** Counts the records in the metrics. */
@@ -261,49 +281,6 @@ public final class PartitionFetch {
         if (count > 0) {
             long delayMillis = Math.max(0, context.clock().millis() - oldestAppendMillis);
             context.listener().delivered(partition.topic(), count, sizeInBytes(), delayMillis);
-        }
-    }
-
-    private final class Collector implements RecordScan.Visitor {
-
-        private final int bytesLimit;
-        private final long recordsMax;
-        private final IntPredicate allowsFirst;
-        private final FetchOutput output;
-
-        /** Null until a record is found. */
-        private FetchOutput.Encoder encoder;
-
-        Collector(int bytesLimit, long recordsMax, IntPredicate allowsFirst, FetchOutput output) {
-            this.bytesLimit = bytesLimit;
-            this.recordsMax = recordsMax;
-            this.allowsFirst = allowsFirst;
-            this.output = output;
-        }
-
-        int sizeInBytes() {
-            return count == 0 ? 0 : encoder.sizeInBytes();
-        }
-
-        /** A batch that does not fit is left to the next fetch, which would otherwise decompress it again. */
-        @Override
-        public boolean enters(RecordBatch batch) {
-            return count == 0 || batch.uncompressedSize() <= bytesLimit - sizeInBytes();
-        }
-
-        @Override
-        public boolean visit(RecordBatch batch, OffsetRecord record) {
-            int bytes = sizeInBytes() + record.encoded().remaining() + FetchOutput.RECORD_OVERHEAD_BYTES;
-            if (count == recordsMax || (bytes > bytesLimit && (count > 0 || !allowsFirst.test(bytes)))) {
-                return false;
-            }
-            if (count == 0) {
-                encoder = output.encoder(partition.topic(), Math.max(bytes, bytesLimit));
-                oldestAppendMillis = batch.appendTimeMillis();
-            }
-            encoder.add(record.offset(), batch.appendTimeMillis(), record.encoded());
-            count++;
-            return true;
         }
     }
 }

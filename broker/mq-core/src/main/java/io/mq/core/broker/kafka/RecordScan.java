@@ -6,7 +6,6 @@ import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.DeliveryFilter;
 import io.mq.core.message.Expiry;
 import io.mq.core.read.BatchRecords;
-import io.mq.core.read.LargeBatches;
 import io.mq.core.read.LogReader;
 import io.mq.core.read.OffsetRecord;
 import io.mq.core.read.ReadResult;
@@ -14,6 +13,7 @@ import io.mq.core.read.ReadSlice;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.segment.LogCursor;
 import io.mq.core.storage.segment.LogSlice;
+import java.util.function.Predicate;
 
 /**
  * Visits a partition's records in order, and skips those that have expired or are malformed. An instance serves one
@@ -28,6 +28,15 @@ final class RecordScan {
     static final int READ_BYTES = 256 << 10;
 
     interface Visitor {
+
+        /**
+         * Decides by its header whether a large batch is split into cached pieces, which pays if later scans need them.
+         *
+         * @param isResumed whether the scan is past the batch's first offset
+         */
+        default boolean splits(RecordBatch batch, boolean isResumed) {
+            return isResumed;
+        }
 
         /** Returns false to stop the scan before this batch is decompressed. */
         default boolean enters(RecordBatch batch) {
@@ -73,14 +82,21 @@ final class RecordScan {
         if (cursor.nextOffset() != nextOffset) {
             cursor.moveTo(nextOffset);
         }
-        return reader.read(cursor, Math.min(bytes, READ_BYTES), LargeBatches.SPLIT_IF_RESUMED)
+        Predicate<RecordBatch> splits =
+                batch -> !isExpired(batch) && visitor.splits(batch, batch.baseOffset() < nextOffset);
+        return reader.read(cursor, Math.min(bytes, READ_BYTES), splits)
                 .map(read -> !read.decrypted().isEmpty() && visit(read, visitor));
     }
 
     private boolean visit(ReadSlice read, Visitor visitor) {
         LogSlice slice = read.decrypted();
         for (RecordBatch batch : slice.batches()) {
-            if (!visitor.enters(batch) || !visit(batch, visitor)) {
+            boolean isExpired = isExpired(batch);
+            if (!isExpired && !visitor.enters(batch)) {
+                return false;
+            }
+            examinedBytes += RecordBatch.HEADER_BYTES + batch.uncompressedSize();
+            if (!isExpired && !visit(batch, visitor)) {
                 return false;
             }
             nextOffset = batch.nextOffset();
@@ -90,11 +106,11 @@ final class RecordScan {
         return true;
     }
 
+    private boolean isExpired(RecordBatch batch) {
+        return Expiry.of(partition.topic(), batch.appendTimeMillis()) <= nowMillis;
+    }
+
     private boolean visit(RecordBatch batch, Visitor visitor) {
-        examinedBytes += RecordBatch.HEADER_BYTES + batch.uncompressedSize();
-        if (Expiry.of(partition.topic(), batch.appendTimeMillis()) <= nowMillis) {
-            return true;
-        }
         boolean isWithoutTtl = partition.log.withoutTtl().contains(batch.baseOffset(), batch.nextOffset());
         BatchRecords records = BatchRecords.of(partition.topic(), partition.id, batch);
         if (records.isMalformed()) {

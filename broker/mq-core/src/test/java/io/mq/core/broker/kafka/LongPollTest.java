@@ -209,6 +209,18 @@ class LongPollTest {
     }
 
     @Test
+    void topicThatIsReplacedAfterItsLookupCountsAsDeleted() {
+        PartitionFetch partition =
+                new PartitionFetch(fixture.broker().topics().delete("t").join(), 0, 0, 1 << 20);
+        fixture.create("t", 1);
+        fixture.publish("t", 0, "m");
+
+        fetch(request(LONG, partition)).join();
+
+        assertThat(partition.failure().map(BrokerException::reason)).contains(Reason.TOPIC_DELETED);
+    }
+
+    @Test
     void disconnectAndDrainEndTheWait() {
         CompletableFuture<Void> abandoned = fetch(request(LONG, startingAt("t", 0, 0)));
         PartitionFetch partition = startingAt("t", 0, 0);
@@ -271,7 +283,9 @@ class LongPollTest {
                 PartitionFetch partition = new PartitionFetch(topic, 0, next, random.nextInt(1 << random.nextInt(19)));
                 fixture.broker()
                         .kafkaLogs()
-                        .fetch(request(Duration.ZERO, partition), new OffsetsOutput())
+                        .fetch(
+                                request(Duration.ZERO, partition).limitedTo(partition.bytesMax, Long.MAX_VALUE),
+                                new OffsetsOutput())
                         .join();
                 assertThat(partition.count() <= 1 || partition.sizeInBytes() <= partition.bytesMax)
                         .isTrue();

@@ -14,8 +14,16 @@ public final class OffsetsOutput implements FetchOutput {
 
     private static final int PREFIX_BYTES = Long.BYTES + Integer.BYTES;
 
-    final MemoryAccount memory = new MemoryAccount(Share.HTTP_RESPONSES, 4 << 20);
+    final MemoryAccount memory;
     final CompletableFuture<Void> disconnected = new CompletableFuture<>();
+
+    public OffsetsOutput() {
+        this(4 << 20);
+    }
+
+    OffsetsOutput(int memoryBytes) {
+        memory = new MemoryAccount(Share.HTTP_RESPONSES, memoryBytes);
+    }
 
     public static PartitionFetch startingAt(String topic, int partition, long offset) {
         return new PartitionFetch(topic, partition, offset, 1 << 20);
