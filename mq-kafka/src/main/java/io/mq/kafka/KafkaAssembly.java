@@ -26,7 +26,7 @@ final class KafkaAssembly implements AutoCloseable {
         nodes = new KafkaNodes(broker, configuration, boundAddress);
         apis.addAll(new MetadataApis(broker, configuration, nodes).apis());
         apis.addAll(new ProduceApis(broker).apis());
-        apis.addAll(FetchApis.apis());
+        apis.addAll(new FetchApis(broker, nodes).apis());
         groups = new GroupApis(broker, configuration, nodes);
         apis.addAll(groups.apis());
         apis.addAll(new AdminApis(broker, configuration, nodes).apis());

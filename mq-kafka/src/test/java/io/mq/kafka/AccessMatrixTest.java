@@ -127,7 +127,7 @@ class AccessMatrixTest {
     }
 
     private static Set<Errors> errors(RawClient client, ApiKeys key, int version) {
-        client.send(RequestSamples.of(key, version), version);
+        client.send(RequestSamples.of(kafka, key, version), version);
         AbstractResponse response = client.receiveResponse();
         // Before version 3, this response has no place for an error, and Kafka also denies with an empty list.
         return response.data() instanceof DescribeLogDirsResponseData directories

@@ -102,7 +102,7 @@ final class Fuzzer extends Handler {
     private void fuzz(ApiVersion api, long seed, Random random) throws IOException {
         ApiKeys key = ApiKeys.forId(api.apiKey());
         for (int version = Math.max(api.minVersion(), key.oldestVersion()); version <= api.maxVersion(); version++) {
-            byte[] valid = RawClient.encode(RequestSamples.of(key, version), version, 1);
+            byte[] valid = RawClient.encode(RequestSamples.of(kafka, key, version), version, 1);
             for (int i = 0; i < MUTATIONS_PER_VERSION; i++) {
                 // Most mutations spare the start of the header, so that they reach the handler.
                 send(mutate(valid, i == 0 ? 0 : 13, random), seed);

@@ -3,6 +3,7 @@ package io.mq.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.core.message.TopicConfig;
+import io.mq.kafka.metadata.TopicIds;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
@@ -68,6 +69,21 @@ final class RequestSamples {
     static List<ApiVersion> served(RawClient client) {
         ApiVersionsResponseData response = client.call(new ApiVersionsRequestData(), 0);
         return new ArrayList<>(response.apiKeys());
+    }
+
+    /** Like {@link #of(ApiKeys, int)}, and also for the versions that need the topic's id on a node. */
+    static ApiMessage of(TestKafka kafka, ApiKeys key, int version) {
+        ApiMessage request = of(key, version);
+        if (request instanceof FetchRequestData fetch) {
+            kafka.broker()
+                    .topics()
+                    .find(TOPIC)
+                    .map(TopicIds::of)
+                    .ifPresent(fetch.topics().get(0)::setTopicId);
+            // Every other version opens a session.
+            fetch.setSessionEpoch(version % 2 - 1);
+        }
+        return request;
     }
 
     /** @throws AssertionError for a request that has no sample yet */

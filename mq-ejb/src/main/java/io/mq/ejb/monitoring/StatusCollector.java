@@ -197,6 +197,11 @@ final class StatusCollector implements MultiCollector {
                 "mq_kafka_malformed_requests",
                 "Kafka requests that closed their connection.",
                 kafka.malformedRequests()));
+        all.add(gauge("mq_kafka_fetch_sessions", "Open fetch sessions.", (double) kafka.fetchSessions()));
+        all.add(counter(
+                "mq_kafka_fetch_sessions_refused",
+                "Fetch sessions declined or ended for lack of room.",
+                kafka.refusedFetchSessions()));
         CounterSnapshot.Builder requests =
                 CounterSnapshot.builder().name("mq_kafka_requests").help("Kafka requests, by API and first error.");
         kafka.requests()

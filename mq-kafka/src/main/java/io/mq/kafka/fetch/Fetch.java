@@ -3,18 +3,28 @@ package io.mq.kafka.fetch;
 import io.mq.core.broker.kafka.FetchOutput;
 import io.mq.core.broker.kafka.FetchRequest;
 import io.mq.core.broker.kafka.PartitionFetch;
+import io.mq.core.broker.topic.Topics;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.Topic;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
+import io.mq.kafka.metadata.KafkaNodes;
+import io.mq.kafka.metadata.TopicIds;
 import io.mq.kafka.record.OutboundConverter;
 import io.mq.kafka.record.RecordSettings;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -22,17 +32,13 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /**
- * One Fetch request. It declines to open a fetch session, so the client lists all its partitions in each request. A
- * log never contains uncommitted or aborted records, so both isolation levels get the same answer.
+ * One Fetch request. Topics and permissions are looked up anew for each, also in a session. A log never contains
+ * uncommitted or aborted records, so both isolation levels get the same answer.
  */
 final class Fetch implements FetchOutput {
-
-    /** The most record bytes in a response. Clients ask for 50 MiB by default, which one slow client could hold. */
-    private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
     /** A request keeps its memory while it waits, so a larger one waits no longer than clients do by default. */
     private static final int MANY_PARTITIONS = 1_000;
@@ -42,35 +48,57 @@ final class Fetch implements FetchOutput {
     /** The first version whose clients can read ZSTD (KIP-110). */
     private static final int ZSTD_VERSION = 10;
 
-    private final Call call;
+    /** The first version that gives topics by their ids (KIP-516). */
+    private static final int TOPIC_ID_VERSION = 13;
 
-    Fetch(Call call) {
+    private final Call call;
+    private final FetchSession session;
+    private final Topics topics;
+    private final KafkaNodes nodes;
+    private final boolean hasTopicIds;
+    private final Map<Uuid, Optional<Topic>> topicsById = new HashMap<>();
+
+    Fetch(Call call, FetchSession session, Topics topics, KafkaNodes nodes) {
         this.call = call;
+        this.session = session;
+        this.topics = topics;
+        this.nodes = nodes;
+        this.hasTopicIds = call.version() >= TOPIC_ID_VERSION;
     }
 
     CompletableFuture<FetchResponseData> serve(FetchRequestData request) {
-        if (request.sessionEpoch() != FetchMetadata.INITIAL_EPOCH
-                && request.sessionEpoch() != FetchMetadata.FINAL_EPOCH) {
+        FetchSession.Plan plan = session.plan(request, hasTopicIds);
+        if (plan.error() != Errors.NONE) {
             return CompletableFuture.completedFuture(
-                    new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
+                    new FetchResponseData().setErrorCode(plan.error().code()));
         }
-        List<PartitionFetch> partitions = new ArrayList<>();
-        for (var topic : request.topics()) {
-            for (var partition : topic.partitions()) {
-                partitions.add(new PartitionFetch(
-                        topic.topic(), partition.partition(), partition.fetchOffset(), partition.partitionMaxBytes()));
-            }
+        int count = plan.inTurn().size();
+        List<PartitionFetch> partitions = new ArrayList<>(count);
+        IdentityHashMap<WantedPartition, PartitionFetch> results = new IdentityHashMap<>(count);
+        for (WantedPartition wanted : plan.inTurn()) {
+            resolve(wanted).ifPresent(partition -> {
+                partitions.add(partition);
+                results.put(wanted, partition);
+            });
         }
-        FetchRequest fetch = new FetchRequest(
-                partitions,
-                request.minBytes(),
-                Math.max(0, request.maxBytes()),
-                Long.MAX_VALUE,
-                waitMax(request, partitions.size()));
+        Duration wait = partitions.size() < count ? Duration.ZERO : waitMax(request, count);
+        FetchRequest fetch =
+                new FetchRequest(partitions, request.minBytes(), Math.max(0, request.maxBytes()), Long.MAX_VALUE, wait);
         return call.session()
                 .kafkaRecords()
-                .fetch(fetch.limitedTo(RESPONSE_BYTES_MAX, Long.MAX_VALUE), this)
-                .thenApply(done -> response(partitions));
+                .fetch(fetch, this)
+                .thenApply(done -> response(plan, results, FetchSession.isFull(request)));
+    }
+
+    /** Returns empty for an unknown topic id. */
+    private Optional<PartitionFetch> resolve(WantedPartition wanted) {
+        WantedPartition.Key key = wanted.key;
+        if (!hasTopicIds) {
+            return Optional.of(new PartitionFetch(key.topic(), key.number(), wanted.offset(), wanted.bytesMax()));
+        }
+        return topicsById
+                .computeIfAbsent(key.topicId(), id -> TopicIds.find(topics, id))
+                .map(topic -> new PartitionFetch(topic, key.number(), wanted.offset(), wanted.bytesMax()));
     }
 
     private static Duration waitMax(FetchRequestData request, int partitions) {
@@ -78,33 +106,66 @@ final class Fetch implements FetchOutput {
         return Duration.ofMillis(partitions > MANY_PARTITIONS ? Math.min(millis, DEFAULT_WAIT_MILLIS) : millis);
     }
 
-    private FetchResponseData response(List<PartitionFetch> partitions) {
-        FetchResponseData response = new FetchResponseData();
-        FetchableTopicResponse topic = null;
-        for (PartitionFetch partition : partitions) {
-            if (topic == null || !topic.topic().equals(partition.topic())) {
-                topic = new FetchableTopicResponse().setTopic(partition.topic());
-                response.responses().add(topic);
+    private FetchResponseData response(
+            FetchSession.Plan plan, IdentityHashMap<WantedPartition, PartitionFetch> results, boolean isFull) {
+        FetchResponseData response = new FetchResponseData().setSessionId(plan.sessionId());
+        for (WantedPartition wanted : plan.asListed()) {
+            PartitionFetch result = results.get(wanted);
+            Errors error = result == null
+                    ? unknownTopicId()
+                    : result.failure().map(this::error).orElse(Errors.NONE);
+            if (error == Errors.NONE) {
+                addResult(response, wanted, result, isFull);
+            } else {
+                wanted.reportError();
+                add(response, wanted.key)
+                        .setErrorCode(error.code())
+                        .setHighWatermark(FetchResponse.INVALID_HIGH_WATERMARK);
             }
-            topic.partitions().add(result(partition));
         }
         return response.setThrottleTimeMs(call.throttle(call.session().consumePauseNanos()));
     }
 
-    /** The records are never null, which librdkafka cannot parse. */
-    private static PartitionData result(PartitionFetch partition) {
-        PartitionData result =
-                new PartitionData().setPartitionIndex(partition.number()).setRecords(MemoryRecords.EMPTY);
-        if (partition.failure().isPresent()) {
-            return result.setErrorCode(code(partition.failure().get()).code())
-                    .setHighWatermark(FetchResponse.INVALID_HIGH_WATERMARK);
+    private void addResult(FetchResponseData response, WantedPartition wanted, PartitionFetch result, boolean isFull) {
+        Optional<ByteBuffer> records =
+                result.records().or(() -> result.endOfGap().map(OutboundConverter::gapBefore));
+        long start = result.start();
+        long end = result.end();
+        if (wanted.report(start, end) || records.isPresent() || isFull) {
+            PartitionData data = add(response, wanted.key)
+                    .setHighWatermark(end)
+                    .setLastStableOffset(end)
+                    .setLogStartOffset(start);
+            records.ifPresent(bytes -> data.setRecords(MemoryRecords.readableRecords(bytes)));
         }
-        partition
-                .records()
-                .or(() -> partition.endOfGap().map(OutboundConverter::gapBefore))
-                .ifPresent(records -> result.setRecords(MemoryRecords.readableRecords(records)));
-        long end = partition.end();
-        return result.setHighWatermark(end).setLastStableOffset(end).setLogStartOffset(partition.start());
+        if (result.count() > 0) {
+            session.endTurn(wanted);
+        }
+    }
+
+    /** The records are never null, which librdkafka cannot parse. */
+    private static PartitionData add(FetchResponseData response, WantedPartition.Key key) {
+        List<FetchableTopicResponse> all = response.responses();
+        FetchableTopicResponse topic = all.isEmpty() ? null : all.get(all.size() - 1);
+        if (topic == null
+                || !topic.topic().equals(key.topic())
+                || !topic.topicId().equals(key.topicId())) {
+            topic = new FetchableTopicResponse().setTopic(key.topic()).setTopicId(key.topicId());
+            all.add(topic);
+        }
+        PartitionData data = new PartitionData().setPartitionIndex(key.number()).setRecords(MemoryRecords.EMPTY);
+        topic.partitions().add(data);
+        return data;
+    }
+
+    private Errors error(BrokerException failure) {
+        boolean isGone = failure.reason() == Reason.TOPIC_NOT_FOUND || failure.reason() == Reason.TOPIC_DELETED;
+        return hasTopicIds && isGone ? unknownTopicId() : code(failure);
+    }
+
+    /** Clients refresh their metadata after both codes, but franz-go reports a repeatedly unknown id as a lost topic. */
+    private Errors unknownTopicId() {
+        return nodes.isInformed() ? Errors.UNKNOWN_TOPIC_ID : Errors.NOT_LEADER_OR_FOLLOWER;
     }
 
     /**

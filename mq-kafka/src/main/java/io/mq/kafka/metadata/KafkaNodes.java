@@ -84,7 +84,7 @@ public final class KafkaNodes implements AutoCloseable {
     }
 
     /** Returns false if this node lags or knows no leader, as when it is starting or is cut off from the others. */
-    boolean isInformed() {
+    public boolean isInformed() {
         return !broker.leadership().isLagging()
                 && broker.leaderships().stream()
                         .anyMatch(shard ->

@@ -27,6 +27,7 @@ import io.mq.kafka.TestKafka;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,56 @@ class FetchTest {
                 .isEqualTo(IntStream.range(0, 2_000)
                         .mapToObj(i -> i + "value " + i + "@" + (1_000 - i % 7))
                         .toList());
+    }
+
+    @Test
+    void consumerOfAThousandPartitionsNeedsLittleTrafficPerMessage() {
+        kafka.broker().topics().create("wide", 1_000, TopicConfig.DEFAULTS).join();
+        KafkaConsumer<byte[], byte[]> consumer = kafka.consumer("fetch.max.wait.ms=20000", "request.timeout.ms=60000");
+        consumer.assign(IntStream.range(0, 1_000)
+                .mapToObj(number -> new TopicPartition("wide", number))
+                .toList());
+        consumer.assignment().forEach(each -> consumer.seek(each, 0));
+        double[] bytes = new double[21];
+
+        for (int i = 0; i < bytes.length; i++) {
+            double before = traffic(consumer);
+            produce(client, "wide", batch("x".repeat(100)));
+            await().pollInSameThread()
+                    .until(() -> consumer.poll(Duration.ofSeconds(1)).count() == 1);
+            bytes[i] = traffic(consumer) - before;
+        }
+
+        // The median leaves out the metadata and the first fetch.
+        Arrays.sort(bytes);
+        assertThat(bytes[bytes.length / 2]).isBetween(100.0, 450.0);
+    }
+
+    private static double traffic(KafkaConsumer<?, ?> consumer) {
+        return consumer.metrics().values().stream()
+                .filter(metric -> metric.metricName().group().equals("consumer-metrics")
+                        && metric.metricName().name().endsWith("-byte-total"))
+                .mapToDouble(metric -> (double) metric.metricValue())
+                .sum();
+    }
+
+    @Test
+    void consumerFindsATopicThatWasCreatedAgain() {
+        KafkaConsumer<byte[], byte[]> consumer =
+                kafka.consumer("fetch.max.wait.ms=10", "allow.auto.create.topics=false");
+        consumer.assign(List.of(partition));
+        produce(client, topic, batch("a", "b"));
+        await().pollInSameThread()
+                .until(() -> consumer.poll(Duration.ofMillis(50)).count() == 2);
+
+        kafka.broker().topics().delete(topic).join();
+        kafka.broker().topics().create(topic, 1, TopicConfig.DEFAULTS).join();
+        produce(client, topic, batch("new"));
+
+        assertThat(await().pollInSameThread()
+                        .until(() -> consumer.poll(Duration.ofMillis(50)), found -> !found.isEmpty()))
+                .extracting(ConsumerRecord::value)
+                .containsExactly(bytes("new"));
     }
 
     @Test

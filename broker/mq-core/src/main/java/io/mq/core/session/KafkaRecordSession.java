@@ -16,9 +16,11 @@ import io.mq.core.broker.shard.Limits;
 import io.mq.core.cluster.Operation.Messages;
 import io.mq.core.error.BrokerException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -99,7 +101,7 @@ public final class KafkaRecordSession {
         return logs.fetch(limited, output).thenRun(() -> {
             refusals.values().removeIf(Optional::isEmpty);
             refuseForbidden(request.partitions());
-            request.partitions().forEach(this::count);
+            count(request.partitions());
         });
     }
 
@@ -108,10 +110,14 @@ public final class KafkaRecordSession {
                 partition -> refusal(Operation.CONSUME, partition.topic()).ifPresent(partition::fail));
     }
 
-    private void count(PartitionFetch partition) {
-        if (partition.failure().isEmpty()) {
-            session.clientCall().ifPresent(client -> client.reads(partition.topic(), ""));
-            session.consumed(partition.count(), partition.sizeInBytes());
+    private void count(List<PartitionFetch> partitions) {
+        Set<String> listed = new HashSet<>();
+        for (PartitionFetch partition : partitions) {
+            // One idle partition is enough to list the client as a reader of its topic.
+            if (partition.failure().isEmpty() && (partition.count() > 0 || listed.add(partition.topic()))) {
+                session.clientCall().ifPresent(client -> client.reads(partition.topic(), ""));
+                session.consumed(partition.count(), partition.sizeInBytes());
+            }
         }
     }
 

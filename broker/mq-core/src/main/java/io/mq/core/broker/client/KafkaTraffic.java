@@ -17,6 +17,8 @@ public final class KafkaTraffic {
     private final LongAdder connections = new LongAdder();
     private final LongAdder refusedConnections = new LongAdder();
     private final LongAdder malformedRequests = new LongAdder();
+    private final LongAdder fetchSessions = new LongAdder();
+    private final LongAdder refusedFetchSessions = new LongAdder();
     private final Map<Outcome, LongAdder> requests = new ConcurrentHashMap<>();
 
     public void opened() {
@@ -33,6 +35,18 @@ public final class KafkaTraffic {
 
     public void malformed() {
         malformedRequests.increment();
+    }
+
+    public void fetchSessionOpened() {
+        fetchSessions.increment();
+    }
+
+    public void fetchSessionClosed() {
+        fetchSessions.decrement();
+    }
+
+    public void fetchSessionRefused() {
+        refusedFetchSessions.increment();
     }
 
     public void served(String api, String error) {
@@ -52,6 +66,15 @@ public final class KafkaTraffic {
     /** Returns how many requests were malformed, too large or not served. Each closed its connection. */
     public long malformedRequests() {
         return malformedRequests.sum();
+    }
+
+    public long fetchSessions() {
+        return fetchSessions.sum();
+    }
+
+    /** Returns how often a fetch session was declined or ended for lack of room. */
+    public long refusedFetchSessions() {
+        return refusedFetchSessions.sum();
     }
 
     /** Returns a live view of the number of requests by outcome. */

@@ -1,0 +1,69 @@
+package io.mq.kafka.fetch;
+
+import java.util.Comparator;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+
+/** A partition in a {@link FetchSession}: what its client last asked for, and what it was last told. */
+final class WantedPartition {
+
+    /**
+     * A partition as a request names it: either the topic's name is empty, or its id is zero. It is comparable so that a
+     * hash map stays fast if a client chooses colliding keys.
+     */
+    record Key(String topic, Uuid topicId, int number) implements Comparable<Key> {
+
+        private static final Comparator<Key> ORDER =
+                Comparator.comparingInt(Key::number).thenComparing(Key::topicId).thenComparing(Key::topic);
+
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    private static final long UNREPORTED = -1;
+
+    final Key key;
+    private long offset;
+    private int bytesMax;
+    private long listedIn;
+    private long reportedStart;
+    private long reportedEnd = UNREPORTED;
+
+    WantedPartition(Key key) {
+        this.key = key;
+    }
+
+    void update(FetchPartition request, long requestNumber) {
+        offset = request.fetchOffset();
+        bytesMax = request.partitionMaxBytes();
+        listedIn = requestNumber;
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    int bytesMax() {
+        return bytesMax;
+    }
+
+    /** Returns the number of the connection's last request that listed this partition. */
+    long listedIn() {
+        return listedIn;
+    }
+
+    /** Notes the log's range, and returns whether it is news to the client. */
+    boolean report(long start, long end) {
+        boolean isNews = start != reportedStart || end != reportedEnd;
+        reportedStart = start;
+        reportedEnd = end;
+        return isNews;
+    }
+
+    /** Makes the next range news, from which the client learns that the error is over. */
+    void reportError() {
+        reportedEnd = UNREPORTED;
+    }
+}
