@@ -3,7 +3,7 @@
 import { api, authorize, path } from './client.js';
 
 const STORED = `mq.session:${location.pathname}`;
-const TOKEN = { label: 'console', expiresIn: '12h' };
+const TOKEN = { label: 'console', expiresIn: '12h', session: true };
 
 /** A cluster without a leader makes no token, and that is when its console is needed most. */
 const TOKEN_PATIENCE_MILLIS = 10_000;

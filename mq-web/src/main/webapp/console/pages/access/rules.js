@@ -13,7 +13,7 @@ import { badges, DeleteButton, Entries, listOf, SubjectFields, subjectOf } from 
 const TONES = { allow: 'good', deny: 'critical' };
 
 const OPERATIONS = 'Topics: publish, consume, describe, create, alter, delete. '
-  + 'Groups: consume, describe, delete, seek. Cluster: describe, alter, administer.';
+  + 'Groups: consume, describe, delete, seek, and alter in deny rules. Cluster: describe, alter, administer.';
 
 const COLUMNS = [
   { label: 'Effect', cell: rule => html`<${Badge} tone=${TONES[rule.effect]}>${words(rule.effect)}<//>` },

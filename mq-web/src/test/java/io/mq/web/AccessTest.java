@@ -129,6 +129,27 @@ class AccessTest {
                 .doesNotContain("secret");
     }
 
+    @Test
+    void tokenIsASessionOnlyOnRequest() throws Exception {
+        put("vera");
+        URI uri = URI.create("http://127.0.0.1:%d/api/v1/access/tokens"
+                .formatted(server.address().getPort()));
+        for (String fields : List.of("'label': 'console'", "'label': 'browser', 'session': true")) {
+            HttpRequest request = HttpRequest.newBuilder(uri)
+                    .headers("Authorization", basic("vera"), "Content-Type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofString(
+                            "{'expiresIn': '12h', %s}".formatted(fields).replace('\'', '"')))
+                    .build();
+            assertThat(CLIENT.send(request, BodyHandlers.discarding()).statusCode())
+                    .isEqualTo(201);
+        }
+
+        assertThat(server.broker().accessEntries().policy().tokens())
+                .filteredOn(AccessToken::isSession)
+                .map(AccessToken::label)
+                .containsExactly("browser");
+    }
+
     private static AccessMatrix matrix() {
         return new AccessMatrix(CLIENT, "http://127.0.0.1:" + server.address().getPort());
     }

@@ -310,7 +310,12 @@ public final class AccessJson {
             @Schema(
                     description = "The token's scope, such as publish topic:orders; defaults to all of the owner's"
                             + " permissions")
-            List<String> limits) {
+            List<String> limits,
+
+            @Schema(
+                    description =
+                            "Marks the caller's own console session of at most 12h. Its schedules belong to the user, and outlive it")
+            Boolean session) {
 
         public List<Permission> permissions() {
             return limits == null

@@ -153,7 +153,8 @@ public class AccessResource {
                                 Optional.ofNullable(token.owner()),
                                 token.label(),
                                 Optional.ofNullable(token.expiresIn()),
-                                token.permissions()),
+                                token.permissions(),
+                                Boolean.TRUE.equals(token.session())),
                 created -> created(CreatedToken.of(created)));
     }
 

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
  * @param limits the permissions that the token is restricted to; empty for all of the owner's permissions
  * @param providerRoles the roles that an identity provider gave the owner who created the token. Only their deny rules
  *     apply, because mq would not learn that the provider has withdrawn a role.
+ * @param isSession whether the token stands in for its owner's password during a console session
  */
 public record AccessToken(
         String id,
@@ -34,7 +35,8 @@ public record AccessToken(
         Instant createdAt,
         Optional<Instant> end,
         List<Permission> limits,
-        Set<String> providerRoles) {
+        Set<String> providerRoles,
+        boolean isSession) {
 
     /** The prefix of every token secret, which lets people and secret scanners recognize a token. */
     public static final String PREFIX = "mq_";
@@ -49,6 +51,7 @@ public record AccessToken(
     private static final String END = "end";
     private static final String LIMITS = "limits";
     private static final String PROVIDER_ROLES = "provider_roles";
+    private static final String SESSION = "session";
 
     public AccessToken {
         limits = List.copyOf(limits);
@@ -76,11 +79,16 @@ public record AccessToken(
                     "limits: %d are too many for a token; use prefixes instead".formatted(limits.size()),
                     Map.of("field", "limits"));
         }
-        return new AccessToken(hash.substring(0, ID_CHARS), hash, owner, label, createdAt, end, limits, Set.of());
+        return new AccessToken(
+                hash.substring(0, ID_CHARS), hash, owner, label, createdAt, end, limits, Set.of(), false);
     }
 
     public AccessToken withProviderRoles(Set<String> roles) {
-        return new AccessToken(id, hash, owner, label, createdAt, end, limits, roles);
+        return new AccessToken(id, hash, owner, label, createdAt, end, limits, roles, isSession);
+    }
+
+    public AccessToken withSession(boolean session) {
+        return new AccessToken(id, hash, owner, label, createdAt, end, limits, providerRoles, session);
     }
 
     public static String hash(String secret) {
@@ -103,6 +111,9 @@ public record AccessToken(
         if (!providerRoles.isEmpty()) {
             fields.put(PROVIDER_ROLES, String.join("\n", new TreeSet<>(providerRoles)));
         }
+        if (isSession) {
+            fields.put(SESSION, "true");
+        }
         return AccessEntry.of(AccessEntry.Type.TOKEN, id, fields);
     }
 
@@ -120,7 +131,8 @@ public record AccessToken(
                 time(fields.get(CREATED_AT)),
                 Optional.ofNullable(fields.get(END)).map(AccessToken::time),
                 fields.get(LIMITS).lines().map(Permission::parse).toList(),
-                fields.getOrDefault(PROVIDER_ROLES, "").lines().collect(Collectors.toSet()));
+                fields.getOrDefault(PROVIDER_ROLES, "").lines().collect(Collectors.toSet()),
+                fields.containsKey(SESSION));
     }
 
     private static Instant time(String millis) {

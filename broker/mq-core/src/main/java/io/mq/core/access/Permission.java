@@ -83,7 +83,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
             if (name.equalsIgnoreCase(ALL)) {
                 found.addAll(kind.operations());
             } else {
-                found.add(find(kind.operations(), name).orElseThrow(() -> unknown(name, kind)));
+                found.add(find(kind.deniableOperations(), name).orElseThrow(() -> unknown(name, kind)));
             }
         }
         if (found.isEmpty()) {
@@ -94,7 +94,9 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
 
     private static BrokerException unknown(String operation, Resource.Kind kind) {
         return invalid(
-                "operations", operation, "%s operations: all, or any of %s".formatted(kind, format(kind.operations())));
+                "operations",
+                operation,
+                "%s operations: all, or any of %s".formatted(kind, format(kind.deniableOperations())));
     }
 
     private static <T extends Enum<T>> Optional<T> find(Collection<T> values, String name) {
@@ -108,6 +110,18 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
                 Reason.INVALID_FIELD,
                 "%s: found '%s', expected %s".formatted(field, shown, expected),
                 Map.of("field", field));
+    }
+
+    boolean altersGroups() {
+        return kind == Resource.Kind.GROUP && operations.contains(Operation.ALTER);
+    }
+
+    /** @throws BrokerException {@link Reason#INVALID_FIELD} if only a deny rule may have this permission */
+    public void requireGrantable() {
+        if (altersGroups()) {
+            throw invalid(
+                    "operations", "alter", "consume or seek, which include it; on a group, alter can only be denied");
+        }
     }
 
     /** Returns this permission with the placeholder {@link #USER} replaced by the given user name. */

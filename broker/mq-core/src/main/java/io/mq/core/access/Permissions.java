@@ -65,9 +65,16 @@ public final class Permissions {
      * <p>A dead-letter topic inherits the deny rules of its source topic, because it holds copies of that topic's
      * messages. For example, a deny rule for {@code orders} also applies to {@code orders.dlq}, unless an allow rule
      * names {@code orders.dlq} exactly.
+     *
+     * <p>A rule that denies {@code seek} or {@code alter} on a group also denies {@code delete}. The caller could
+     * otherwise create the group again, at another position and with other settings.
      */
     private AccessRule denial(Operation operation, Kind kind, String name) {
         AccessRule own = find(denying, operation, kind, name);
+        if (own == null && kind == Kind.GROUP && operation == Operation.DELETE) {
+            AccessRule seeking = find(denying, Operation.SEEK, kind, name);
+            return seeking != null ? seeking : find(denying, Operation.ALTER, kind, name);
+        }
         if (own != null || kind != Kind.TOPIC || denying.isEmpty()) {
             return own;
         }
@@ -148,6 +155,10 @@ public final class Permissions {
         AccessRule denial = denial(operation, resource.kind(), resource.name());
         if (denial != null) {
             return new Decision(false, Optional.of(denial));
+        }
+        if (operation == Operation.ALTER && resource.kind() == Kind.GROUP) {
+            Decision seeking = decide(Operation.SEEK, resource);
+            return seeking.isAllowed() ? seeking : decide(Operation.CONSUME, resource);
         }
         AccessRule permission = find(allowing, operation, resource.kind(), resource.name());
         boolean isAllowed = permission != null && isWithinLimits(operation, resource.kind(), resource.name());

@@ -36,8 +36,16 @@ public record Resource(Kind kind, String name) {
             operations = EnumSet.of(first, more);
         }
 
+        /** Returns the operations that {@code all} stands for. Stored rules and their ids depend on this set. */
         public Set<Operation> operations() {
             return EnumSet.copyOf(operations);
+        }
+
+        /** Adds {@code alter} on a group, which comes with {@code consume} or {@code seek} and can only be denied. */
+        Set<Operation> deniableOperations() {
+            Set<Operation> deniable = operations();
+            deniable.add(Operation.ALTER);
+            return deniable;
         }
 
         @Override

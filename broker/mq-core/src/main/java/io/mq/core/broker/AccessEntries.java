@@ -40,6 +40,11 @@ public final class AccessEntries {
         return catalog.hasLevel(FeatureLevels.RELEASE_0_5);
     }
 
+    /** Returns whether every node stores that a token is a session. Version 0.5.0 would drop that field. */
+    public boolean supportsSessionTokens() {
+        return catalog.hasLevel(FeatureLevels.RELEASE_0_6);
+    }
+
     public boolean hasFilter(String group) {
         return catalog.state()
                 .groups()

@@ -18,6 +18,7 @@ import io.mq.core.broker.AccessEntries;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.session.auth.PasswordChecks;
 import java.time.Duration;
@@ -54,6 +55,8 @@ public final class AccessAdministration {
     private static final Duration LIFETIME_MIN = Duration.ofSeconds(1);
 
     private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
+
+    private static final Duration SESSION_LIFETIME_MAX = Duration.ofHours(12);
 
     /** Creating a token removes up to this many expired tokens, so that expired tokens cannot accumulate. */
     private static final int EXPIRED_TOKENS_REMOVED_MAX = 100;
@@ -242,6 +245,9 @@ public final class AccessAdministration {
     /** Adds a rule. Adding a rule that already exists succeeds and changes nothing. */
     public CompletableFuture<AccessRule> addRule(boolean allows, Subject subject, Permission permission) {
         requireAdministrator();
+        if (allows) {
+            permission.requireGrantable();
+        }
         AccessRule rule = new AccessRule(allows, requireValid(subject), permission);
         return change(
                 "create",
@@ -356,6 +362,16 @@ public final class AccessAdministration {
      */
     public CompletableFuture<NewToken> createToken(
             Optional<String> owner, String label, Optional<Duration> lifetime, List<Permission> limits) {
+        return createToken(owner, label, lifetime, limits, false);
+    }
+
+    /** @param isSession see {@link AccessToken#isSession} */
+    public CompletableFuture<NewToken> createToken(
+            Optional<String> owner,
+            String label,
+            Optional<Duration> lifetime,
+            List<Permission> limits,
+            boolean isSession) {
         String name = owner.map(Subject::normalized)
                 .orElseGet(() -> authorizer.caller().name());
         requireAdministratorOr(name);
@@ -369,13 +385,18 @@ public final class AccessAdministration {
                     "a token's lifetime must be from 1 second to 100 years, found " + lifetime.get(),
                     Map.of("field", "expiresIn"));
         }
+        limits.forEach(Permission::requireGrantable);
+        if (isSession) {
+            requireOwnSession(name, lifetime.orElse(LIFETIME_MAX));
+        }
         boolean keepsRoles = entries.supportsProviderRoles();
         if (!keepsRoles) {
             requireNoProviderDenial(name, "create a token during the upgrade");
         }
         String secret = AccessToken.newSecret(random);
         AccessToken token = AccessToken.of(secret, name, validLabel, now, lifetime.map(now::plus), limits)
-                .withProviderRoles(keepsRoles ? providerRolesOf(name) : Set.of());
+                .withProviderRoles(keepsRoles ? providerRolesOf(name) : Set.of())
+                .withSession(isSession && entries.supportsSessionTokens());
         if (!isAdministrator()) {
             tokenLimit.requireRoomFor(token);
         }
@@ -385,6 +406,16 @@ public final class AccessAdministration {
                 () -> removeExpiredTokens(now)
                         .thenCompose(removed -> entries.put(token.toEntry(), Expected.ANYTHING))
                         .thenApply(isNew -> new NewToken(token, secret)));
+    }
+
+    /** Schedules outlive a session, so it must not be a way to hand out or prolong access. */
+    private void requireOwnSession(String owner, Duration lifetime) {
+        if (!owner.equals(authorizer.caller().name())
+                || authorizer.identity() instanceof Identity.Token
+                || lifetime.compareTo(SESSION_LIFETIME_MAX) > 0) {
+            throw Bounds.invalid(
+                    "session", "needs the owner's password and a lifetime of at most 12h; omit it for an API token");
+        }
     }
 
     private CompletableFuture<Void> removeExpiredTokens(Instant now) {

@@ -57,11 +57,11 @@ final class AuditTrail {
         });
     }
 
-    private void add(String user, String action, String object, Outcome outcome, String detail) {
+    void add(String user, String action, String object, Outcome outcome, String detail) {
         audit.add(new Event(clock.instant(), user, address, action, shortened(object), outcome, detail));
     }
 
-    private static String shortened(String text) {
+    static String shortened(String text) {
         return text.length() <= OBJECT_CHARS_MAX ? text : text.substring(0, OBJECT_CHARS_MAX) + "…";
     }
 }

@@ -289,7 +289,14 @@ public final class Authorizer {
 
     /** Creates the error for a denied operation. The error does not reveal whether the resource exists. */
     private BrokerException refused(Operation operation, Resource resource) {
-        return refused(operation, requireValid(resource), "%s %s".formatted(operation, resource));
+        String cause = known.permissions
+                .decide(operation, requireValid(resource))
+                .rule()
+                .filter(rule ->
+                        !rule.allows() && !rule.permission().operations().contains(operation))
+                .map(rule -> ", because that would bypass the denial of '%s'".formatted(rule.permission()))
+                .orElse("");
+        return refused(operation, resource, "%s %s%s".formatted(operation, resource, cause));
     }
 
     private static Resource requireValid(Resource resource) {
@@ -312,7 +319,7 @@ public final class Authorizer {
     private boolean isGranted(Operation operation, Resource resource) {
         return identity.caller(policy, clock.instant())
                 .map(policy::permissionsOf)
-                .filter(current -> current.allow(operation, resource.kind(), resource.name())
+                .filter(current -> current.decide(operation, resource).isAllowed()
                         || (operation == Operation.DESCRIBE && current.isVisible(resource.kind(), resource.name())))
                 .isPresent();
     }

@@ -173,7 +173,8 @@ public final class ConnectionSession {
             if (!group.equals(topic) || !isIncludedInTopic(group)) {
                 requireConsumer(topic, group);
             }
-            return session.groupAccess().whenAlterable(group, settings, List.of(topic), creation);
+            // An existing group keeps its settings, so there is no change to check.
+            return session.groupAccess().whenAlterable(group, settings, List.of(topic), () -> {}, creation);
         }
 
         @Override

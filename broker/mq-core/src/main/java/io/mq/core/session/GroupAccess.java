@@ -101,14 +101,27 @@ final class GroupAccess {
         });
     }
 
+    /** Throws if a rule denies the caller {@code alter} on the group. */
+    void requireAlterNotDenied(String group) {
+        if (authorizer.isDenied(Operation.ALTER, Kind.GROUP, group)) {
+            throw refused(
+                    Operation.ALTER,
+                    group,
+                    "alter group '%s', so the request must omit its settings or repeat their current values");
+        }
+    }
+
     /**
      * Checks that the caller has the topic permissions that the change of group settings needs, and then runs
      * {@code alteration}.
+     *
+     * @param changeCheck the check with which {@code alteration} may refuse to change an existing group
      */
     <T> CompletableFuture<T> whenAlterable(
             String group,
             GroupSettings.Change change,
             List<String> addedTopics,
+            Runnable changeCheck,
             Supplier<CompletableFuture<T>> alteration) {
         requireNotPrivate(group, addedTopics);
         Supplier<CompletableFuture<T>> withinScope = () -> {
@@ -133,7 +146,7 @@ final class GroupAccess {
                 .thenCompose(upToDate -> requireAlterable(group, change)
                         ? broker.groups()
                                 .configurer()
-                                .validate(group, change, addedTopics)
+                                .validate(group, change, addedTopics, changeCheck)
                                 .thenCompose(valid -> putScope(group, own))
                         : done())
                 .thenCompose(stored -> withinScope.get());

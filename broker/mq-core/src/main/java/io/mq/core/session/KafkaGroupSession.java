@@ -1,7 +1,6 @@
 package io.mq.core.session;
 
 import io.mq.core.access.Operation;
-import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.group.KafkaGroups;
@@ -10,7 +9,6 @@ import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
-import io.mq.core.state.group.GroupOffset;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -100,52 +98,18 @@ public final class KafkaGroupSession {
      */
     public CompletableFuture<Map<PartitionId, Throwable>> commit(
             CoordinatorEpoch coordinator, String group, Collection<Offset> offsets, boolean isMember) {
-        boolean mayRewind = isMember
-                ? !authorizer.isDenied(Operation.SEEK, Kind.GROUP, group)
-                : authorizer.allows(Operation.SEEK, Kind.GROUP, group);
-        Supplier<CompletableFuture<Map<PartitionId, Throwable>>> commit =
-                () -> groups.setOffsets(coordinator, group, offsets, mayRewind);
-        if (offsets.stream().noneMatch(each -> rewinds(group, each)) || (isMember && mayRewind)) {
-            return commit.get();
-        }
-        authorizer.require(Operation.SEEK, Kind.GROUP, group);
-        return audited(Operation.SEEK, group, commit);
-    }
-
-    private boolean rewinds(String group, Offset wanted) {
-        return wanted.offset()
-                < groups.offset(group, wanted.partition())
-                        .map(GroupOffset::offset)
-                        .orElse(Long.MIN_VALUE);
+        return new KafkaOffsetChanges(session, groups, coordinator, group).commit(offsets, isMember);
     }
 
     /** Deletes offsets in topics that {@link #visibleTopic} has returned. */
     public CompletableFuture<Map<PartitionId, Throwable>> deleteOffsets(
             CoordinatorEpoch coordinator, String group, Collection<PartitionId> partitions) {
         requireDeletable(group);
-        return audited(
-                Operation.SEEK,
-                group,
-                () -> groups.setOffsets(
-                        coordinator,
-                        group,
-                        partitions.stream()
-                                .map(each -> new Offset(each, Offset.DELETED, ""))
-                                .toList(),
-                        true));
+        return new KafkaOffsetChanges(session, groups, coordinator, group).delete(partitions);
     }
 
     /** Runs the deletion of a group if the caller may delete it, and records it in the audit log. */
     public <T> CompletableFuture<T> delete(String group, Supplier<CompletableFuture<T>> deletion) {
         return session.deleteGroup(group, deletion);
-    }
-
-    private <T> CompletableFuture<T> audited(Operation operation, String group, Supplier<CompletableFuture<T>> change) {
-        return session.trail()
-                .change(
-                        authorizer.caller().name(),
-                        operation.toString(),
-                        Resource.group(group).toString(),
-                        change);
     }
 }

@@ -108,15 +108,17 @@ public final class QueueSession {
                 authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
             }
         }
+        Runnable changeCheck = () -> session.groupAccess().requireAlterNotDenied(group);
         return session.groupAccess()
                 .whenAlterable(
                         group,
                         change,
                         topics,
+                        changeCheck,
                         () -> audited(
                                 "alter",
                                 group,
-                                () -> broker.groups().configurer().alter(group, change, topics)));
+                                () -> broker.groups().configurer().alter(group, change, topics, changeCheck)));
     }
 
     /**

@@ -24,9 +24,6 @@ final class ScheduleOwners implements OwnerAccess {
 
     private static final Instant NEVER = Instant.ofEpochMilli(Long.MAX_VALUE);
 
-    /** The label of the token for which the console exchanges a password. */
-    private static final String CONSOLE_LABEL = "console";
-
     private final SignIn mode;
     private final AccessPolicy policy;
     private final Accounts accounts;
@@ -55,9 +52,9 @@ final class ScheduleOwners implements OwnerAccess {
         return new ScheduleOwner(authorizer.caller().name(), ForwardedCaller.encode(identity, ""));
     }
 
-    /** A restricted token must stay the owner, whatever its label, or its restrictions would be lost. */
+    /** A restricted token must stay the owner, even in a session, or its restrictions would be lost. */
     private static boolean isConsoleSession(AccessToken token) {
-        return token.label().equals(CONSOLE_LABEL)
+        return token.isSession()
                 && token.limits().isEmpty()
                 && token.providerRoles().isEmpty();
     }

@@ -47,6 +47,7 @@ import io.mq.core.objectstore.History;
 import io.mq.core.session.auth.ForwardedCaller;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.session.quota.Account;
+import io.mq.core.state.kafka.KafkaOffset;
 import io.mq.core.state.log.LogGap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,6 +113,10 @@ public final class Session {
 
     Session with(Authorizer other) {
         return new Session(sessions, broker, other, trail, account, clientCall);
+    }
+
+    Session withCoalescedAudit() {
+        return sessions.withCoalescedAudit(this);
     }
 
     public Optional<ClientCall> clientCall() {
@@ -591,19 +596,19 @@ public final class Session {
 
     public CompletableFuture<Committed> commit(
             String group, String topic, int partition, long offset, String metadata) {
-        requireCommitter(group, topic);
+        requireCommitter(group, topic, metadata);
         return broker.groups().commit(group, topic, partition, offset, metadata);
     }
 
     public CompletableFuture<Committed> commit(
             String group, String topic, int partition, long offset, String metadata, long generation) {
-        requireCommitter(group, topic);
+        requireCommitter(group, topic, metadata);
         return broker.groups().commit(group, topic, partition, offset, metadata, generation);
     }
 
     public CompletableFuture<Committed> commitFetched(
             String group, String topic, int partition, long offset, String metadata, long generation) {
-        requireCommitter(group, topic);
+        requireCommitter(group, topic, metadata);
         return broker.groups().commitFromFetchSession(group, topic, partition, offset, metadata, generation);
     }
 
@@ -615,6 +620,15 @@ public final class Session {
         authorizer.require(Operation.CONSUME, Kind.GROUP, group);
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         groupAccess().requireFilterCovers(group, topic);
+    }
+
+    /** Like {@link #requireCommitter(String, String)}, for metadata that is stored as it is. */
+    void requireCommitter(String group, String topic, String metadata) {
+        requireCommitter(group, topic);
+        if (KafkaOffset.isOverriddenBy(metadata) && authorizer.isDenied(Operation.SEEK, Kind.GROUP, group)) {
+            authorizer.require(
+                    Operation.SEEK, Kind.GROUP, group, "commit metadata that sets the offset of Kafka clients");
+        }
     }
 
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {

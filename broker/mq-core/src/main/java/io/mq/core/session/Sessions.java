@@ -67,6 +67,7 @@ public final class Sessions {
     private final VerifiedHeaderCache knownHeaders;
     private final SignInMetrics metrics = new SignInMetrics();
     private final Audit audit;
+    private final CoalescingAudit coalescingAudit;
     private final CreatedTopics createdTopics;
     private final WaitingCalls waitingCalls = new WaitingCalls();
 
@@ -104,6 +105,7 @@ public final class Sessions {
         this.accounts = new Accounts(platform.nanoClock());
         this.tokenLimit = new TokenLimit(policy, clock, broker.memory().capacities());
         this.audit = audit;
+        this.coalescingAudit = new CoalescingAudit(audit, platform.nanoClock());
         this.createdTopics = new CreatedTopics(broker);
         this.unrestricted =
                 new Session(this, broker, Authorizer.ALLOW_ALL, new AuditTrail(Audit.NONE, clock, ""), null);
@@ -162,7 +164,10 @@ public final class Sessions {
                     "'%s' is a local user with a password and cannot be authenticated externally; sign in with the password, or under another name"
                             .formatted(named.name()));
         }
-        AuditTrail trail = new AuditTrail(audit, clock, address);
+        return session(identity, new AuditTrail(audit, clock, address));
+    }
+
+    private Session session(Identity identity, AuditTrail trail) {
         Authorizer.Refusals refusals = (caller, action, object) -> {
             metrics.refused();
             trail.refused(caller.name(), action, object);
@@ -171,6 +176,15 @@ public final class Sessions {
                 new Authorizer(identity, policy, broker.connections().ownership(), clock, refusals);
         Caller caller = authorizer.caller();
         return new Session(this, broker, authorizer, trail, caller.isKnown() ? accounts.of(caller.name()) : null);
+    }
+
+    /** Returns a session of the same caller whose events pass through {@link CoalescingAudit}. */
+    Session withCoalescedAudit(Session session) {
+        AuditTrail trail = new AuditTrail(
+                isOn() ? coalescingAudit : Audit.NONE, clock, session.trail().address());
+        return session.authorizer().equals(Authorizer.ALLOW_ALL)
+                ? new Session(this, broker, Authorizer.ALLOW_ALL, trail, null)
+                : session(session.authorizer().identity(), trail);
     }
 
     /** Returns the usage of each active user on this node. */
@@ -399,12 +413,13 @@ public final class Sessions {
     }
 
     /**
-     * Ends streams and long polls that are no longer authorized, and removes idle accounts. Must be called about once a
-     * second.
+     * Ends streams and long polls that are no longer authorized, removes idle accounts, and records coalesced audit
+     * events. Must be called about once a second.
      */
     public void endUnauthorized() {
         accounts.removeIdle(
                 () -> longLived.keySet().stream().map(Session::account).collect(Collectors.toSet()));
+        coalescingAudit.flushIfDue();
         waitingCalls.endRevoked();
         longLived.forEach((session, end) -> session.authorizer().reauthorize().ifPresent(reason -> {
             if (longLived.remove(session) != null) {

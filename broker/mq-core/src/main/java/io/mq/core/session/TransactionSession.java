@@ -51,7 +51,8 @@ public final class TransactionSession {
             authorizer.require(Operation.CONSUME, Kind.TOPIC, acks.topic());
             authorizer.require(Operation.CONSUME, Kind.GROUP, acks.group());
         }
-        request.offsets().forEach(offset -> session.requireCommitter(offset.group(), offset.topic()));
+        request.offsets()
+                .forEach(offset -> session.requireCommitter(offset.group(), offset.topic(), offset.metadata()));
         authorizer.requireActingAsOwner("run", "transactions");
         if (!request.publishes().isEmpty()) {
             session.requirePublishQuota();

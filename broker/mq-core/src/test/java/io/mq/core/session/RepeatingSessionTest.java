@@ -19,6 +19,7 @@ import io.mq.core.broker.schedule.ScheduleDescription;
 import io.mq.core.broker.schedule.ScheduleRequest;
 import io.mq.core.broker.schedule.ScheduleStatistics;
 import io.mq.core.broker.topic.Page;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
@@ -260,15 +261,39 @@ class RepeatingSessionTest extends SessionFixture {
     }
 
     @Test
-    void scheduleOutlivesTheConsoleSessionThatCreatedIt() {
-        AccessToken token = AccessToken.of("mq_web", "admin", "console", now, Optional.empty(), List.of());
-        put(token.toEntry());
-        declare(forwarded(Identity.ofToken(token)), "s");
+    void scheduleOutlivesAConsoleSessionButNoTokenOfThatLabel() throws IOException {
+        AccessToken session = consoleToken(forwarded("admin"), "admin", 12, true);
+        AccessToken token = consoleToken(forwarded("admin"), "admin", 12, false);
+        fixture.restart();
+        openSessions();
+        declare(forwarded(Identity.ofToken(session)), "session");
+        declare(forwarded(Identity.ofToken(token)), "token");
 
-        fixture.broker().accessEntries().delete(token.toEntry().key()).join();
+        admin.access().deleteToken(session.id()).join();
+        admin.access().deleteToken(token.id()).join();
         setClock(60);
 
-        awaitDue("s", 60);
+        awaitDue("session", 60);
+        awaitProblem("token", "no longer valid");
+    }
+
+    @Test
+    void sessionIsShortAndNeedsItsOwnersPasswordAndAFinishedUpgrade() throws IOException {
+        user("ann");
+        assertRefused(Reason.INVALID_FIELD, () -> consoleToken(admin, "admin", 12, true));
+        assertRefused(Reason.INVALID_FIELD, () -> consoleToken(forwarded("admin"), "ann", 12, true));
+        assertRefused(Reason.INVALID_FIELD, () -> consoleToken(forwarded("ann"), "ann", 13, true));
+
+        fixture.restartAtLevel(FeatureLevels.RELEASE_0_5);
+        openSessions();
+        assertThat(consoleToken(forwarded("ann"), "ann", 12, true).isSession()).isFalse();
+    }
+
+    private static AccessToken consoleToken(Session caller, String owner, int hours, boolean isSession) {
+        return caller.access()
+                .createToken(Optional.of(owner), "console", Optional.of(Duration.ofHours(hours)), List.of(), isSession)
+                .join()
+                .token();
     }
 
     @Test

@@ -74,22 +74,32 @@ public final class GroupConfigurer {
      * topics added. Repeating the call adds the remaining topics.
      */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames) {
-        return alter(group, change, topicNames, false);
+        return alter(group, change, topicNames, () -> {});
+    }
+
+    /** @param changeCheck runs if the settings of an existing group would change, and throws to refuse that */
+    public CompletableFuture<GroupSettings> alter(
+            String group, GroupSettings.Change change, List<String> topicNames, Runnable changeCheck) {
+        return alter(group, change, topicNames, changeCheck, false);
     }
 
     private CompletableFuture<GroupSettings> alter(
-            String group, GroupSettings.Change change, List<String> topicNames, boolean isDryRun) {
+            String group,
+            GroupSettings.Change change,
+            List<String> topicNames,
+            Runnable changeCheck,
+            boolean isDryRun) {
         change.filter().map(Packer::asStored).ifPresent(Filter::parse);
         Bounds.require("topics", topicNames.size(), 0, TOPICS_PER_CALL_MAX);
         if (topicNames.isEmpty()) {
-            return apply(group, change, List.of(), isDryRun);
+            return apply(group, change, List.of(), changeCheck, isDryRun);
         }
         return shards.caughtUp().thenCompose(done -> {
             List<Topic> topics = topicNames.stream()
                     .distinct()
                     .map(name -> shards.state().requireTopic("topics", name))
                     .toList();
-            return apply(group, change, topics, isDryRun)
+            return apply(group, change, topics, changeCheck, isDryRun)
                     .thenCompose(settings ->
                             begin(group, isDryRun ? List.of() : topics).thenApply(begun -> settings));
         });
@@ -97,8 +107,8 @@ public final class GroupConfigurer {
 
     /** Fails as {@link #alter} would, but stores nothing. */
     public CompletableFuture<GroupSettings> validate(
-            String group, GroupSettings.Change change, List<String> topicNames) {
-        return alter(group, change, topicNames, true);
+            String group, GroupSettings.Change change, List<String> topicNames, Runnable changeCheck) {
+        return alter(group, change, topicNames, changeCheck, true);
     }
 
     /** Throws if the group could not be created again after its deletion. */
@@ -144,9 +154,12 @@ public final class GroupConfigurer {
     }
 
     private CompletableFuture<GroupSettings> apply(
-            String group, GroupSettings.Change change, List<Topic> topics, boolean isDryRun) {
+            String group, GroupSettings.Change change, List<Topic> topics, Runnable changeCheck, boolean isDryRun) {
         return configure(group, isDryRun, (before, exists) -> {
             GroupSettings after = (change.isForQueues() && !exists ? before.asQueue() : before).with(change);
+            if (exists && !after.equals(before)) {
+                changeCheck.run();
+            }
             if (before.isQueue() && !after.isQueue()) {
                 throw queueGroup(group);
             }

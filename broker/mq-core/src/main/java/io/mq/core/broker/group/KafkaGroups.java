@@ -76,6 +76,10 @@ public final class KafkaGroups {
         return shards.state().topics();
     }
 
+    public Optional<Topic> topic(int id) {
+        return shards.state().topic(id);
+    }
+
     public Topic requireTopic(String name) {
         return shards.state().requireTopic(name);
     }

@@ -2,12 +2,14 @@ package io.mq.core.command.access;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.AccessRule;
 import io.mq.core.access.User;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandTraits.QueueGrowth;
 import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.Fields;
 import io.mq.core.message.Packer;
 import java.nio.ByteBuffer;
@@ -39,6 +41,11 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
         return entry.fieldBytes().length > SMALL_BYTES_MAX
                 ? CommandType.PUT_LARGE_ACCESS_ENTRY
                 : CommandType.PUT_ACCESS_ENTRY;
+    }
+
+    @Override
+    public int requiredLevel() {
+        return AccessRule.altersGroups(entry) ? FeatureLevels.RELEASE_0_6 : type().level();
     }
 
     @Override

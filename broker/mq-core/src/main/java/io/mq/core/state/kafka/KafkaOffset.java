@@ -25,6 +25,11 @@ public record KafkaOffset(long offset, String metadata) {
                 : new KafkaOffset(stored.offset(), stored.metadata());
     }
 
+    /** Returns whether Kafka clients would see another offset than the one that is stored with this metadata. */
+    public static boolean isOverriddenBy(String metadata) {
+        return metadata.startsWith(PREFIX);
+    }
+
     /** Returns the metadata to store with the given offset. */
     String metadataFor(long stored) {
         return offset != stored || metadata.startsWith(PREFIX) ? PREFIX + offset + ";" + metadata : metadata;

@@ -1,0 +1,121 @@
+package io.mq.core.session;
+
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.session.Audit.Outcome;
+import io.mq.core.state.kafka.KafkaOffset;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Stores the offsets of one Kafka request, and authorizes and audits those that move the group backward. The results
+ * are those of {@link KafkaGroups#setOffsets}.
+ */
+record KafkaOffsetChanges(Session session, KafkaGroups groups, CoordinatorEpoch coordinator, String group) {
+
+    private static final int PARTITIONS_NAMED_MAX = 5;
+
+    CompletableFuture<Map<PartitionId, Throwable>> commit(Collection<Offset> offsets, boolean isMember) {
+        List<Offset> backward = offsets.stream().filter(this::rewinds).toList();
+        if (!backward.isEmpty()) {
+            return rewind(offsets, backward, isMember);
+        }
+        // This node's replica may lag, so only the shard can tell for certain that the commit is no rewind.
+        return groups.setOffsets(coordinator, group, offsets, false)
+                .thenCompose(failures -> failures.isEmpty()
+                        ? CompletableFuture.completedFuture(failures)
+                        : rewindRefused(offsets, failures, isMember));
+    }
+
+    /** A negative offset is stored as the partition's start, so repeating its commit only looks like a rewind. */
+    private boolean rewinds(Offset wanted) {
+        return groups.offset(group, wanted.partition())
+                .filter(present -> wanted.offset() < present.offset()
+                        && wanted.offset() != KafkaOffset.of(present).offset())
+                .isPresent();
+    }
+
+    private CompletableFuture<Map<PartitionId, Throwable>> rewindRefused(
+            Collection<Offset> offsets, Map<PartitionId, Throwable> failures, boolean isMember) {
+        List<Offset> refused = offsets.stream()
+                .filter(each -> failures.containsKey(each.partition())
+                        && Failures.hasReason(failures.get(each.partition()), Reason.PERMISSION_DENIED))
+                .toList();
+        if (refused.isEmpty()) {
+            return CompletableFuture.completedFuture(failures);
+        }
+        return CompletableFuture.completedFuture(refused)
+                .thenCompose(again -> rewind(again, again, isMember))
+                .handle((failedAgain, denial) -> {
+                    Map<PartitionId, Throwable> all = new HashMap<>(failures);
+                    refused.forEach(each -> all.compute(
+                            each.partition(),
+                            (partition, first) -> denial != null ? denial : failedAgain.get(partition)));
+                    return all;
+                });
+    }
+
+    private CompletableFuture<Map<PartitionId, Throwable>> rewind(
+            Collection<Offset> offsets, List<Offset> backward, boolean isMember) {
+        Session coalesced = session.withCoalescedAudit();
+        if (!isMember || session.authorizer().isDenied(Operation.SEEK, Kind.GROUP, group)) {
+            coalesced.authorizer().require(Operation.SEEK, Kind.GROUP, group);
+        }
+        // A tool that has the permission to seek gets an event for each request, as it does in the other APIs.
+        return audited(isMember ? coalesced.trail() : session.trail(), offsets, backward);
+    }
+
+    /** The caller must have checked the permission. */
+    CompletableFuture<Map<PartitionId, Throwable>> delete(Collection<PartitionId> partitions) {
+        List<Offset> offsets = partitions.stream()
+                .map(each -> new Offset(each, Offset.DELETED, ""))
+                .toList();
+        return offsets.isEmpty()
+                ? CompletableFuture.completedFuture(Map.of())
+                : audited(session.trail(), offsets, offsets);
+    }
+
+    private CompletableFuture<Map<PartitionId, Throwable>> audited(
+            AuditTrail trail, Collection<Offset> offsets, List<Offset> moved) {
+        String user = session.authorizer().caller().name();
+        String detail =
+                moved.stream().limit(PARTITIONS_NAMED_MAX).map(this::describe).collect(Collectors.joining(", "))
+                        + (moved.size() > PARTITIONS_NAMED_MAX
+                                ? " and %d more".formatted(moved.size() - PARTITIONS_NAMED_MAX)
+                                : "");
+        return groups.setOffsets(coordinator, group, offsets, true).thenApply(failures -> {
+            boolean hasFailed = moved.stream().map(Offset::partition).anyMatch(failures::containsKey);
+            trail.add(
+                    user,
+                    Operation.SEEK.toString(),
+                    Resource.group(group).toString(),
+                    hasFailed ? Outcome.FAILED : Outcome.DONE,
+                    AuditTrail.shortened(detail));
+            return failures;
+        });
+    }
+
+    private String describe(Offset wanted) {
+        PartitionId partition = wanted.partition();
+        return "%s-%d from %s to %s"
+                .formatted(
+                        groups.topic(partition.topicId()).map(Topic::name).orElse("?"),
+                        partition.partition(),
+                        groups.offset(group, partition)
+                                .map(present -> Long.toString(present.offset()))
+                                .orElse("none"),
+                        wanted.offset() == Offset.DELETED ? "none" : Long.toString(wanted.offset()));
+    }
+}
