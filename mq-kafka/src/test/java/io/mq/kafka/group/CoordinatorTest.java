@@ -39,9 +39,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -380,8 +384,15 @@ class CoordinatorTest {
         assertThat(outsider.commit(8)).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
         ClassicMember member = new ClassicMember(client, "g", "t").join();
         assertThat(member.commit(7)).isEqualTo(Errors.NONE);
+        assertThat(kafka.audited()).anyMatch(event -> event.detail().equals("t-0 from 9 to 7"));
         rule(false, "seek group:g");
         assertThat(member.commit(6)).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
+        member.leave();
+        rule(true, "delete group:g");
+        OffsetDeleteResponseData offsets = client.call(new OffsetDeleteRequestData().setGroupId("g"), 0);
+        assertThat(offsets.errorCode()).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED.code());
+        DeleteGroupsResponseData deleted = client.call(new DeleteGroupsRequestData().setGroupsNames(List.of("g")), 2);
+        assertThat(deleted.results().find("g").errorCode()).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED.code());
         assertThat(committed("g")).hasValue(7);
     }
 
