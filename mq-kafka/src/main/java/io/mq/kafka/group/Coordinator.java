@@ -80,6 +80,7 @@ final class Coordinator implements AutoCloseable {
     private final MembershipLog log;
     private final Metrics metrics = new Metrics();
     private final GroupCoordinator service;
+    private final JoinGate gate;
 
     /** For each group with commits in progress, a future that completes when all of them have. */
     private final Map<String, CompletableFuture<Void>> commits = new ConcurrentHashMap<>();
@@ -109,6 +110,7 @@ final class Coordinator implements AutoCloseable {
                 .withPartitionMetadataClient(new NoOffsets())
                 .withAuthorizerPlugin(Optional.of(Plugin.wrapInstance(new PatternAuthorizer(), metrics, "authorizer")))
                 .build();
+        this.gate = new JoinGate(service);
         service.startup(() -> 1);
     }
 
@@ -120,6 +122,11 @@ final class Coordinator implements AutoCloseable {
 
     GroupCoordinator service() {
         return service;
+    }
+
+    /** Every request that can add a member must go through the gate. */
+    JoinGate gate() {
+        return gate;
     }
 
     CoordinatorEpoch epoch() {

@@ -99,11 +99,10 @@ final class MemberApis {
                                     + (long) NAME_BYTES * request.protocols().size(),
                             Duration.ofMillis(request.sessionTimeoutMs()));
                     return coordinator
-                            .service()
-                            .joinGroup(
+                            .gate()
+                            .join(
                                     PatternAuthorizer.restrict(call.context(), requests.session(call)::seesTopic),
-                                    request,
-                                    BufferSupplier.NO_CACHING)
+                                    request)
                             .thenApply(response -> {
                                 member.answered(response.errorCode(), response.memberId());
                                 return response;
@@ -223,8 +222,8 @@ final class MemberApis {
             member.grow(bytes);
         }
         Supplier<CompletableFuture<ConsumerGroupHeartbeatResponseData>> heartbeat = () -> coordinator
-                .service()
-                .consumerGroupHeartbeat(PatternAuthorizer.restrict(call.context(), session::seesTopic), request)
+                .gate()
+                .heartbeat(PatternAuthorizer.restrict(call.context(), session::seesTopic), request)
                 .thenApply(response -> isJoining
                         ? response
                         : response.setErrorCode(

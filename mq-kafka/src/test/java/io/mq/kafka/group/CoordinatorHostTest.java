@@ -21,8 +21,11 @@ import io.mq.kafka.TestUsers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -140,6 +143,29 @@ class CoordinatorHostTest {
                 .anyMatch(each ->
                         ISO_8859_1.decode(each.content().duplicate()).toString().contains("t-new")));
         member.through(client).awaitPartitions("t-old/0", "t-new/0");
+    }
+
+    @Test
+    void joinIsRetriedDuringTheFirstRebalanceOfAClassicGroup() throws Exception {
+        create("t");
+        kafka.set("mq.kafka.initial-rebalance-delay=5m").restart();
+        ClassicMember classic = new ClassicMember(kafka.connect(), "g", "t");
+        assertThat(classic.tryJoin()).isEqualTo(Errors.MEMBER_ID_REQUIRED);
+        FutureTask<Errors> classicJoin = new FutureTask<>(classic::tryJoin);
+        new Thread(classicJoin).start();
+        RawClient client = kafka.connect();
+        await().untilAsserted(() -> {
+            DescribeGroupsResponseData described =
+                    client.call(new DescribeGroupsRequestData().setGroups(List.of("g")), 5);
+            assertThat(described.groups().get(0).members()).hasSize(1);
+        });
+        ModernMember member = member("m").subscribe("t");
+
+        assertThat(member.tryJoin()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+
+        classic.through(client).leave();
+        assertThat(classicJoin.get()).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+        member.awaitPartitions("t/0");
     }
 
     /** A consumer that was suspended for longer than {@code max.poll.interval.ms} leaves before it joins again. */

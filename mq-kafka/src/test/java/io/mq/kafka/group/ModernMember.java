@@ -76,6 +76,11 @@ final class ModernMember {
                         .toList());
     }
 
+    Errors tryJoin() {
+        ConsumerGroupHeartbeatResponseData response = client.call(state, 1);
+        return Errors.forCode(response.errorCode());
+    }
+
     int epoch() {
         return state.memberEpoch();
     }

@@ -1,0 +1,58 @@
+package io.mq.kafka.group;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.coordinator.group.GroupCoordinator;
+
+/**
+ * Makes a member of the consumer protocol retry its join while classic members of its group wait for theirs. Kafka's
+ * coordinator cannot convert a classic group during its first rebalance: the new member would fail for good, and the
+ * classic ones could wait for their rebalance timeout.
+ *
+ * <p>Thread-safe. Requests are queued under the lock, so the coordinator sees them in the order of the checks.
+ */
+final class JoinGate {
+
+    private final GroupCoordinator service;
+
+    /** The latest join of each member, by group. A join that its member has replaced is never answered. */
+    private final Map<String, Map<Object, CompletableFuture<?>>> waiting = new HashMap<>();
+
+    JoinGate(GroupCoordinator service) {
+        this.service = service;
+    }
+
+    synchronized CompletableFuture<JoinGroupResponseData> join(RequestContext context, JoinGroupRequestData request) {
+        String group = request.groupId();
+        String id = Objects.toString(request.groupInstanceId(), request.memberId());
+        Object member = id.isEmpty() ? new Object() : id;
+        CompletableFuture<JoinGroupResponseData> join = service.joinGroup(context, request, BufferSupplier.NO_CACHING);
+        waiting.computeIfAbsent(group, first -> new HashMap<>()).put(member, join);
+        return join.whenComplete((response, failure) -> remove(group, member, join));
+    }
+
+    private synchronized void remove(String group, Object member, CompletableFuture<?> join) {
+        waiting.computeIfPresent(group, (name, joins) -> joins.remove(member, join) && joins.isEmpty() ? null : joins);
+    }
+
+    synchronized CompletableFuture<ConsumerGroupHeartbeatResponseData> heartbeat(
+            RequestContext context, ConsumerGroupHeartbeatRequestData request) {
+        if (request.memberEpoch() == ConsumerGroupHeartbeatRequest.JOIN_GROUP_MEMBER_EPOCH
+                && waiting.containsKey(request.groupId())) {
+            return CompletableFuture.completedFuture(new ConsumerGroupHeartbeatResponseData()
+                    .setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code())
+                    .setErrorMessage("the group's classic members are rebalancing; retry"));
+        }
+        return service.consumerGroupHeartbeat(context, request);
+    }
+}
