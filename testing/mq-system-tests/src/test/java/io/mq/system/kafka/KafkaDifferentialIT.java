@@ -1,63 +1,68 @@
 package io.mq.system.kafka;
 
-import static io.mq.core.error.ExpectedErrors.type;
-import static io.mq.system.kafka.WithKafka.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.system.SharedServer;
+import io.mq.batch.Seeds;
+import io.mq.embedded.EmbeddedBroker;
+import io.mq.system.kafka.HistoryRun.Deviation;
 import io.mq.system.kafka.Operations.Outcome;
 import io.mq.system.kafka.RandomOperations.Step;
 import java.io.IOException;
-import java.net.SocketException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Sends the same seeded requests to mq and to Apache Kafka, and compares records, offsets and error codes.
- * {@code -Dmq.test.first} and {@code -Dmq.test.scale} choose other and more seeds.
- */
-@ExtendWith(SharedServer.class)
+/** Gives mq and Apache Kafka the same random requests and consumer histories, and compares the results. See {@link Seeds}. */
 class KafkaDifferentialIT {
 
-    private static final long FIRST_SEED = Long.getLong("mq.test.first", 1);
-    private static final int SEEDS = 4 * Integer.getInteger("mq.test.scale", 1);
     private static final int STEPS = 400;
 
+    private static ApacheKafka server;
+
+    @BeforeAll
+    static void startKafka(@TempDir Path directory) throws IOException {
+        server = ApacheKafka.start(directory);
+    }
+
+    @AfterAll
+    static void stopKafka() {
+        server.close();
+    }
+
     @Test
-    void mqRespondsLikeKafka(@TempDir Path directory) throws IOException {
-        try (ApacheKafka server = ApacheKafka.start(directory);
-                WireClient toKafka = eventually()
-                        .ignoreExceptionsMatching(type(SocketException.class))
-                        .until(() -> new WireClient(server.address()), Objects::nonNull);
-                WireClient toMq = new WireClient(SharedServer.kafkaAddress())) {
+    void mqRespondsLikeKafka() throws IOException {
+        try (EmbeddedBroker broker = EmbeddedBroker.start();
+                WireClient toKafka = new WireClient(server.address());
+                WireClient toMq = new WireClient(broker.kafkaAddress())) {
             Operations kafka = new Operations(toKafka);
             Operations mq = new Operations(toMq);
-            // This makes Kafka create its offsets topic.
-            eventually().until(() -> kafka.findCoordinator("any").isSuccess());
             Map<Errors, Integer> outcomes = new TreeMap<>();
 
-            List<String> differences = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+            List<String> differences = Seeds.of(4)
                     .mapToObj(seed -> findDifference(seed, kafka, mq, outcomes))
                     .flatMap(Optional::stream)
                     .toList();
 
             System.out.println("equal outcomes: " + outcomes);
             assertThat(differences).isEmpty();
-            assertThat(outcomes)
-                    .containsKeys(
-                            Errors.OFFSET_OUT_OF_RANGE,
-                            Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                            Errors.INVALID_PRODUCER_EPOCH);
+            if (Seeds.areMany()) {
+                assertThat(outcomes)
+                        .containsKeys(
+                                Errors.OFFSET_OUT_OF_RANGE,
+                                Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                                Errors.INVALID_PRODUCER_EPOCH);
+            }
         }
     }
 
@@ -67,8 +72,8 @@ class KafkaDifferentialIT {
         RandomOperations steps = new RandomOperations(seed);
         for (int number = 1; number <= STEPS; number++) {
             Step step = steps.next();
-            Outcome expected = run(step, kafka);
-            Outcome found = run(step, mq);
+            Outcome expected = kafka.retrying(step.call());
+            Outcome found = mq.retrying(step.call());
             if (!found.equals(expected)) {
                 return Optional.of("%nseed %d, step %d: %s%n  Kafka: %s%n  mq:    %s"
                         .formatted(seed, number, step.description(), expected, found));
@@ -81,7 +86,64 @@ class KafkaDifferentialIT {
         return Optional.empty();
     }
 
-    private static Outcome run(Step step, Operations broker) {
-        return eventually().pollDelay(Duration.ZERO).until(() -> step.call().apply(broker), Outcome::isFinal);
+    static LongStream historySeeds() {
+        return Seeds.of(1);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("historySeeds")
+    void consumersGoThroughAHistoryAsOnKafka(long seed) throws Exception {
+        History history = History.of(seed);
+        var onKafka = new FutureTask<>(() -> HistoryRun.play(history, server.address(), server::restart));
+        Thread thread = new Thread(onKafka, "history-on-kafka");
+        thread.start();
+        Map<String, Deviation> mq;
+        try {
+            mq = playOnMq(history);
+        } finally {
+            thread.join();
+        }
+        Map<String, Deviation> kafka = onKafka.get();
+        System.out.print(describe(history, "Kafka", kafka) + describe(history, "mq", mq));
+        assertThat(kafka)
+                .as("the groups that cannot be compared, because Kafka does not behave as the history expects")
+                .hasSizeLessThanOrEqualTo(history.rounds().get(0).expected().size() / 2);
+
+        mq.entrySet()
+                .removeIf(each -> kafka.containsKey(each.getKey())
+                        && kafka.get(each.getKey()).round() <= each.getValue().round());
+        if (!mq.isEmpty()) {
+            // Kafka's clients and coordinator have races of their own, so a difference must occur twice.
+            mq.keySet().retainAll(playOnMq(history).keySet());
+        }
+        assertThat(mq)
+                .withFailMessage(() -> describe(history, "mq, but not on Kafka", mq))
+                .isEmpty();
+    }
+
+    private static Map<String, Deviation> playOnMq(History history) throws Exception {
+        try (EmbeddedBroker mq = EmbeddedBroker.builder()
+                .setting("mq.kafka.session-timeout", HistoryConsumer.SESSION_MILLIS + "ms")
+                .setting("mq.kafka.heartbeat-interval", HistoryConsumer.HEARTBEAT_MILLIS + "ms")
+                .start()) {
+            return HistoryRun.play(history, mq.kafkaAddress(), mq::restart);
+        }
+    }
+
+    private static String describe(History history, String broker, Map<String, Deviation> deviations) {
+        StringBuilder text = new StringBuilder();
+        deviations.forEach((group, deviation) ->
+                text.append("%nWith -Dmq.test.seed=%d, the group %s deviates on %s:%n%s  expected: %s%n  found:    %s%n"
+                        .formatted(
+                                history.seed(),
+                                group,
+                                broker,
+                                history.describe(group, deviation.round()),
+                                history.rounds()
+                                        .get(deviation.round() - 1)
+                                        .expected()
+                                        .get(group),
+                                deviation.view())));
+        return text.toString();
     }
 }

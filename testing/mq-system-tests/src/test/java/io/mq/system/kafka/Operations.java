@@ -1,12 +1,14 @@
 package io.mq.system.kafka;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -84,6 +86,11 @@ final class Operations {
 
     Operations(WireClient client) {
         this.client = client;
+    }
+
+    /** Repeats an operation while its error is transient. */
+    Outcome retrying(Function<Operations, Outcome> operation) {
+        return WithKafka.eventually().pollDelay(Duration.ZERO).until(() -> operation.apply(this), Outcome::isFinal);
     }
 
     Outcome findCoordinator(String group) {
