@@ -10,6 +10,7 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.Topic;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
+import io.mq.kafka.fetch.WantedPartition.PartitionKey;
 import io.mq.kafka.metadata.KafkaNodes;
 import io.mq.kafka.metadata.TopicIds;
 import io.mq.kafka.record.OutboundConverter;
@@ -92,7 +93,7 @@ final class Fetch implements FetchOutput {
 
     /** Returns empty for an unknown topic id. */
     private Optional<PartitionFetch> resolve(WantedPartition wanted) {
-        WantedPartition.Key key = wanted.key;
+        PartitionKey key = wanted.key;
         if (!hasTopicIds) {
             return Optional.of(new PartitionFetch(key.topic(), key.number(), wanted.offset(), wanted.bytesMax()));
         }
@@ -144,7 +145,7 @@ final class Fetch implements FetchOutput {
     }
 
     /** The records are never null, which librdkafka cannot parse. */
-    private static PartitionData add(FetchResponseData response, WantedPartition.Key key) {
+    private static PartitionData add(FetchResponseData response, PartitionKey key) {
         List<FetchableTopicResponse> all = response.responses();
         FetchableTopicResponse topic = all.isEmpty() ? null : all.get(all.size() - 1);
         if (topic == null

@@ -5,7 +5,7 @@ import static org.apache.kafka.common.requests.FetchMetadata.INITIAL_EPOCH;
 import static org.apache.kafka.common.requests.FetchMetadata.INVALID_SESSION_ID;
 
 import io.mq.core.broker.client.KafkaTraffic;
-import io.mq.kafka.fetch.WantedPartition.Key;
+import io.mq.kafka.fetch.WantedPartition.PartitionKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -55,7 +55,7 @@ final class FetchSession implements AutoCloseable {
     private final KafkaTraffic traffic;
     private final String user;
 
-    private Map<Key, WantedPartition> partitions = new LinkedHashMap<>();
+    private Map<PartitionKey, WantedPartition> partitions = new LinkedHashMap<>();
 
     /** The most entries that {@link #partitions} has had, because a hash table never shrinks. */
     private int peakSize;
@@ -118,7 +118,8 @@ final class FetchSession implements AutoCloseable {
         epoch = request.sessionEpoch();
         var unused = update(request);
         for (var topic : request.forgottenTopicsData()) {
-            topic.partitions().forEach(number -> partitions.remove(new Key(topic.topic(), topic.topicId(), number)));
+            topic.partitions()
+                    .forEach(number -> partitions.remove(new PartitionKey(topic.topic(), topic.topicId(), number)));
         }
         if (!tryChargeOpen()) {
             forget();
@@ -133,7 +134,7 @@ final class FetchSession implements AutoCloseable {
         List<WantedPartition> listed = new ArrayList<>();
         for (var topic : request.topics()) {
             for (var wanted : topic.partitions()) {
-                Key key = new Key(topic.topic(), topic.topicId(), wanted.partition());
+                PartitionKey key = new PartitionKey(topic.topic(), topic.topicId(), wanted.partition());
                 WantedPartition partition = partitions.computeIfAbsent(key, WantedPartition::new);
                 if (partition.listedIn() != requests) {
                     listed.add(partition);
@@ -165,7 +166,7 @@ final class FetchSession implements AutoCloseable {
             peakSize = partitions.size();
         }
         long bytes = 0;
-        for (Key key : partitions.keySet()) {
+        for (PartitionKey key : partitions.keySet()) {
             bytes += partitionBytes + (long) Character.BYTES * key.topic().length();
         }
         if (partitions.size() > PARTITIONS_MAX || !memory.tryAdd(user, bytes - chargedBytes)) {

@@ -11,27 +11,28 @@ final class WantedPartition {
      * A partition as a request names it: either the topic's name is empty, or its id is zero. It is comparable so that a
      * hash map stays fast if a client chooses colliding keys.
      */
-    record Key(String topic, Uuid topicId, int number) implements Comparable<Key> {
+    record PartitionKey(String topic, Uuid topicId, int number) implements Comparable<PartitionKey> {
 
-        private static final Comparator<Key> ORDER =
-                Comparator.comparingInt(Key::number).thenComparing(Key::topicId).thenComparing(Key::topic);
+        private static final Comparator<PartitionKey> ORDER = Comparator.comparingInt(PartitionKey::number)
+                .thenComparing(PartitionKey::topicId)
+                .thenComparing(PartitionKey::topic);
 
         @Override
-        public int compareTo(Key other) {
+        public int compareTo(PartitionKey other) {
             return ORDER.compare(this, other);
         }
     }
 
     private static final long UNREPORTED = -1;
 
-    final Key key;
+    final PartitionKey key;
     private long offset;
     private int bytesMax;
     private long listedIn;
     private long reportedStart;
     private long reportedEnd = UNREPORTED;
 
-    WantedPartition(Key key) {
+    WantedPartition(PartitionKey key) {
         this.key = key;
     }
 
