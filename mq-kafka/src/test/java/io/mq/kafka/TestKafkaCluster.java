@@ -75,6 +75,8 @@ public final class TestKafkaCluster implements AutoCloseable {
                     String.join(",", seeds),
                     "mq.cluster.shards",
                     Integer.toString(shards),
+                    "mq.access.scram",
+                    "true",
                     "mq.kafka.addr",
                     "127.0.0.1:0",
                     "mq.kafka.initial-rebalance-delay",

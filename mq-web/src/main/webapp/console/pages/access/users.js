@@ -10,7 +10,7 @@ import { badges, DeleteButton, Entries } from './entries.js';
 const COLUMNS = [
   { label: 'User', cell: user => html`<strong><${Text} value=${user.name} /></strong>` },
   { label: 'Roles', cell: user => badges(user.roles) },
-  { label: 'Signs in by', look: 'minor', cell: user => (user.hasPassword ? 'Password' : 'Token or certificate') },
+  { label: 'Signs in by', look: 'minor', cell: user => (user.hasPassword ? `Password${user.hasScram ? ', SCRAM' : ''}` : 'Token or certificate') },
   buttons(user => html`
     <${Opener} class="small" aria-label="Edit ${user.name}" dialog=${EditUser} with=${{ user }}>Edit<//>
     <${DeleteButton} what="user ${user.name}" target=${path`access/users/${user.name}`}>

@@ -89,7 +89,12 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "java..", pattern("access"), pattern("message"), pattern("error"), "at.favre.lib.crypto.bcrypt..");
+                    "java..",
+                    "javax.crypto..",
+                    pattern("access"),
+                    pattern("message"),
+                    pattern("error"),
+                    "at.favre.lib.crypto.bcrypt..");
 
     @ArchTest
     static final ArchRule repeatingUsesOnlyAllowedPackages = classes()

@@ -85,7 +85,10 @@ public final class BrokerServices implements AutoCloseable {
         metrics.addStatusOf(broker);
         sessions =
                 new Sessions(broker, SessionConfig.from(configuration), tls.peers()::isNode, users, audit(), platform);
-        FirstAdministrator.create(broker, configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE));
+        FirstAdministrator.create(
+                broker,
+                configuration.get(AccessSettings.FIRST_ADMINISTRATOR_FILE),
+                configuration.get(AccessSettings.SCRAM));
         metrics.addSignInsOf(sessions);
         metrics.addCertificatesOf(tls);
     }

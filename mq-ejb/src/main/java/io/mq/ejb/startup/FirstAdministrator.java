@@ -2,6 +2,7 @@ package io.mq.ejb.startup;
 
 import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.access.Role;
+import io.mq.core.access.ScramVerifier;
 import io.mq.core.access.User;
 import io.mq.core.broker.Broker;
 import io.mq.core.command.FeatureLevels;
@@ -57,18 +58,19 @@ final class FirstAdministrator {
      *
      * @param given the administrator file named in the settings. It is used only if the data directory has no such file
      *     and no user exists. It is never deleted.
+     * @param hasScram whether to store the file's SCRAM verifier
      * @throws StartupException if the file cannot be read
      */
-    static void create(Broker broker, Optional<Path> given) {
+    static void create(Broker broker, Optional<Path> given, boolean hasScram) {
         Path file = broker.status().dataDirectory().resolve(FILE);
         if (Files.exists(file)) {
-            new FirstAdministrator(broker, file, read(file)).create();
+            new FirstAdministrator(broker, file, read(file, hasScram)).create();
         } else {
-            given.ifPresent(path -> new FirstAdministrator(broker, path, read(path)).createIfNoUsers());
+            given.ifPresent(path -> new FirstAdministrator(broker, path, read(path, hasScram)).createIfNoUsers());
         }
     }
 
-    private static User read(Path file) {
+    private static User read(Path file, boolean hasScram) {
         Properties values = new Properties();
         try (Reader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
             values.load(in);
@@ -79,6 +81,9 @@ final class FirstAdministrator {
         return new User(
                 value(file, values, "name"),
                 Optional.of(value(file, values, "hash")),
+                Optional.ofNullable(values.getProperty("scram"))
+                        .filter(text -> hasScram)
+                        .map(ScramVerifier::new),
                 Set.of(Role.ADMIN.toString()),
                 value(file, values, "id"));
     }
@@ -139,7 +144,8 @@ final class FirstAdministrator {
         CompletableFuture<?> ready = broker.status().featureLevel() < FeatureLevels.SECURITY
                 ? broker.cluster().upgrade()
                 : CompletableFuture.completedFuture(null);
-        return ready.thenCompose(done -> broker.accessEntries().put(user.toEntry(), expected));
+        return ready.thenApply(done -> broker.accessEntries().supportsScram() ? user : user.withoutScram())
+                .thenCompose(storable -> broker.accessEntries().put(storable.toEntry(), expected));
     }
 
     private void delete() {

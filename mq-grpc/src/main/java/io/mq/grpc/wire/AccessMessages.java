@@ -41,6 +41,7 @@ public final class AccessMessages {
                 .setName(user.name())
                 .addAllRoles(new TreeSet<>(user.roles()))
                 .setHasPassword(user.passwordHash().isPresent())
+                .setHasScram(user.scram().isPresent())
                 .build();
     }
 

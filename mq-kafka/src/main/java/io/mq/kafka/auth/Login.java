@@ -1,5 +1,6 @@
 package io.mq.kafka.auth;
 
+import io.mq.core.access.Scram;
 import io.mq.core.broker.client.ClientCall;
 import io.mq.core.broker.client.ClientSocket;
 import io.mq.core.error.BrokerException;
@@ -12,10 +13,12 @@ import io.mq.core.session.quota.ClientConnection;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
 import io.mq.kafka.api.ThrottledWarning;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -37,9 +40,6 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class Login implements AutoCloseable {
 
-    private static final List<String> MECHANISMS =
-            Arrays.stream(Mechanism.values()).map(Mechanism::name).toList();
-
     /** A client id and a software name of this length fit the user agent in the list of connections. */
     private static final int NAME_CHARS_MAX = 79;
 
@@ -56,10 +56,10 @@ public final class Login implements AutoCloseable {
     private final Supplier<List<X509Certificate>> certificates;
     private final ClientConnection quota = new ClientConnection();
 
-    /** Not null between SaslHandshake and SaslAuthenticate. */
-    private Mechanism mechanism;
+    /** Answers the next SASL message. Null unless one is due. */
+    private SaslRound round;
 
-    private boolean expectsBareToken;
+    private boolean usesBareTokens;
     private boolean hasUsedSasl;
     private String clientId = "";
     private String software = "";
@@ -104,7 +104,7 @@ public final class Login implements AutoCloseable {
 
     /** Returns whether the next frame is a SASL message without Kafka's headers. */
     public boolean expectsBareToken() {
-        return expectsBareToken;
+        return usesBareTokens && round != null;
     }
 
     /** Notes what the client says about itself in ApiVersions, for the list of connections. */
@@ -139,52 +139,79 @@ public final class Login implements AutoCloseable {
      * @throws RuntimeException if the client must authenticate in another way, or is over its connection quota
      */
     public void signInWithoutSasl() {
-        if (mechanism != null) {
+        if (round != null) {
             throw new IllegalSaslStateException("send SaslAuthenticate first");
         }
-        Credentials credentials = credentials(Optional.empty());
+        Credentials credentials = peer();
         // Only passwords and tokens are checked asynchronously.
         accept(credentials, sessions.signIn(credentials).join());
     }
 
     public CompletableFuture<SaslHandshakeResponseData> handshake(Call call, SaslHandshakeRequestData request) {
+        Map<String, SaslRound> mechanisms = mechanisms();
         Errors error = Errors.NONE;
-        if ((session != null && !hasUsedSasl) || mechanism != null) {
+        if ((session != null && !hasUsedSasl) || round != null) {
             error = Errors.ILLEGAL_SASL_STATE;
-        } else if (!MECHANISMS.contains(request.mechanism())) {
+        } else if (!mechanisms.containsKey(request.mechanism())) {
             error = Errors.UNSUPPORTED_SASL_MECHANISM;
+            if (request.mechanism().startsWith("SCRAM") && !sessions.scram().isOn()) {
+                REFUSALS.log(call.clientAddress(), "it asks for SCRAM, which needs mq.access.scram=true");
+            }
         }
         if (error == Errors.NONE) {
-            mechanism = Mechanism.valueOf(request.mechanism());
-            expectsBareToken = call.version() == 0;
+            round = mechanisms.get(request.mechanism());
+            usesBareTokens = call.version() == 0;
             hasUsedSasl = true;
         } else {
             call.closeConnection(error.message());
         }
-        return CompletableFuture.completedFuture(
-                new SaslHandshakeResponseData().setErrorCode(error.code()).setMechanisms(MECHANISMS));
+        return CompletableFuture.completedFuture(new SaslHandshakeResponseData()
+                .setErrorCode(error.code())
+                .setMechanisms(List.copyOf(mechanisms.keySet())));
+    }
+
+    /** Returns the first round of each enabled mechanism. */
+    private Map<String, SaslRound> mechanisms() {
+        Map<String, SaslRound> byName = new LinkedHashMap<>();
+        for (HeaderMechanism mechanism : HeaderMechanism.values()) {
+            byName.put(mechanism.name(), mechanism);
+        }
+        if (sessions.scram().isOn()) {
+            for (Scram variant : Scram.values()) {
+                byName.put(variant.mechanism(), new ScramMechanism(variant));
+            }
+        }
+        return byName;
     }
 
     public CompletableFuture<SaslAuthenticateResponseData> authenticate(
             Call call, SaslAuthenticateRequestData request) {
-        Mechanism chosen = mechanism;
-        mechanism = null;
-        expectsBareToken = false;
-        if (chosen == null) {
+        SaslRound current = round;
+        round = null;
+        if (current == null) {
             return CompletableFuture.completedFuture(
                     refuse(call, Errors.ILLEGAL_SASL_STATE, "send SaslHandshake first"));
         }
         try {
             clientId = cut(call.clientId());
-            Credentials credentials = credentials(Optional.of(chosen.authorization(request.authBytes())));
-            return sessions.signIn(credentials)
-                    .thenAcceptAsync(caller -> accept(credentials, caller), call.worker())
-                    .handle((signedIn, failure) -> failure == null
-                            ? new SaslAuthenticateResponseData().setSessionLifetimeMs(lifetimeMillis())
-                            : refuse(call, failure));
+            return current.evaluate(sessions, peer(), request.authBytes())
+                    .thenApplyAsync(this::advance, call.worker())
+                    .exceptionally(failure -> refuse(call, failure));
         } catch (SaslException e) {
             return CompletableFuture.completedFuture(refuse(call, Errors.SASL_AUTHENTICATION_FAILED, e.getMessage()));
         }
+    }
+
+    private SaslAuthenticateResponseData advance(SaslRound.Outcome outcome) {
+        var response =
+                new SaslAuthenticateResponseData().setAuthBytes(outcome.reply().getBytes(StandardCharsets.UTF_8));
+        if (outcome instanceof SaslRound.Challenge challenge) {
+            round = challenge.next();
+        } else if (outcome instanceof SaslRound.SignedIn signedIn) {
+            accept(signedIn.credentials(), signedIn.session());
+            response.setSessionLifetimeMs(lifetimeMillis());
+        }
+        return response;
     }
 
     /** Returns the time within which the client must authenticate again, or 0 if it need not. */
@@ -196,12 +223,10 @@ public final class Login implements AutoCloseable {
     }
 
     private static SaslAuthenticateResponseData refuse(Call call, Throwable failure) {
-        if (Failures.hasReason(failure, Reason.BROKER_BUSY)
-                || Failures.hasReason(failure, Reason.QUOTA_EXCEEDED)
-                || Failures.hasReason(failure, Reason.NOT_LEADER)) {
+        if (Failures.cause(failure) instanceof BrokerException refusal && refusal.reason() != Reason.UNAUTHENTICATED) {
             // Clients give up after any error in this response, but connect again after a disconnect.
             call.omitResponse();
-            REFUSALS.log(call.clientAddress(), Failures.cause(failure).getMessage());
+            REFUSALS.log(call.clientAddress(), refusal.getMessage());
         }
         return refuse(
                 call, Errors.SASL_AUTHENTICATION_FAILED, KafkaErrors.of(failure).message());
@@ -212,8 +237,8 @@ public final class Login implements AutoCloseable {
         return new SaslAuthenticateResponseData().setErrorCode(error.code()).setErrorMessage(message);
     }
 
-    private Credentials credentials(Optional<String> authorization) {
-        return new Credentials(authorization, certificates.get(), host);
+    private Credentials peer() {
+        return new Credentials(Optional.empty(), certificates.get(), host);
     }
 
     private void accept(Credentials credentials, Session caller) {

@@ -1,2 +1,2 @@
-/** Authentication of Kafka connections: SASL PLAIN, SASL OAUTHBEARER and client certificates. */
+/** Authentication of Kafka connections: SASL PLAIN, SCRAM and OAUTHBEARER, and client certificates. */
 package io.mq.kafka.auth;

@@ -163,11 +163,16 @@ final class Exchange implements Call {
         var unused = connection
                 .login()
                 .authenticate(this, request)
-                .whenCompleteAsync((result, failure) -> end(this::encodeBare), worker());
+                .whenCompleteAsync((result, failure) -> end(() -> encodeBare(result.authBytes())), worker());
     }
 
-    private ByteBuf encodeBare() {
-        return closeReason == null ? connection.allocate(Integer.BYTES).writeInt(0) : null;
+    private ByteBuf encodeBare(byte[] token) {
+        return closeReason == null
+                ? connection
+                        .allocate(Integer.BYTES + token.length)
+                        .writeInt(token.length)
+                        .writeBytes(token)
+                : null;
     }
 
     private ByteBuf respond(AbstractRequest request, ApiMessage result, Throwable failure) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.core.message.TopicConfig;
 import io.mq.kafka.RawClient;
+import io.mq.kafka.ScramClient;
 import io.mq.kafka.TestKafka;
 import io.mq.kafka.TestKafkaCluster;
 import io.mq.kafka.TestKafkaCluster.Member;
@@ -54,6 +55,7 @@ class ClusterMetadataTest {
                             known -> known.brokers().size() == 3);
             eventually(this::followerAltersAndDeletesATopic);
             followerNeverReportsANewTopicAsUnknown();
+            eventually(this::allNodesSendTheSameScramDecoy);
 
             cluster.stop(cluster.leader(0));
             eventually(this::allNodesAgreeOnTheBrokersAndTheLeader);
@@ -72,6 +74,19 @@ class ClusterMetadataTest {
 
             cluster.stop(deaf);
             eventually(this::nodeWithoutAMajoritySendsClientsElsewhere);
+        }
+    }
+
+    private void allNodesSendTheSameScramDecoy() throws IOException {
+        String first = decoy(follower());
+        for (Member member : cluster.running()) {
+            assertThat(decoy(member)).isEqualTo(first);
+        }
+    }
+
+    private static String decoy(Member member) throws IOException {
+        try (RawClient client = member.connect()) {
+            return ScramClient.start(client, "nobody").saltAndIterations();
         }
     }
 

@@ -4,11 +4,12 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 
 /**
- * An administrator account that {@code mq secure} creates. The node receives only the password hash.
+ * An administrator account that {@code mq secure} creates. The node receives only hashes of the password.
  *
  * @param password shown to the operator once, and never stored
+ * @param scram the SCRAM verifier, which the node stores only if it has SCRAM enabled
  */
-record Administrator(String name, String password, String hash) {
+record Administrator(String name, String password, String hash, String scram) {
 
     /** The password alphabet, without easily confused characters such as 0 and o. */
     private static final String LETTERS = "23456789abcdefghjkmnpqrstuvwxyz";
@@ -32,6 +33,7 @@ record Administrator(String name, String password, String hash) {
     String properties() {
         byte[] id = new byte[ID_BYTES];
         new SecureRandom().nextBytes(id);
-        return "name=%s%nhash=%s%nid=%s%n".formatted(name, hash, HexFormat.of().formatHex(id));
+        return "name=%s%nhash=%s%nscram=%s%nid=%s%n"
+                .formatted(name, hash, scram, HexFormat.of().formatHex(id));
     }
 }

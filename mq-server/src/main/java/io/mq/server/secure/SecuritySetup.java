@@ -25,6 +25,7 @@ final class SecuritySetup {
 
     static final String STOPPED_NODE = "io.mq.core.broker.StoppedNode";
     private static final String PASSWORDS = "io.mq.core.access.Passwords";
+    private static final String SCRAM_VERIFIER = "io.mq.core.access.ScramVerifier";
 
     private final CoreClasses core;
     private final Path dataDirectory;
@@ -196,7 +197,8 @@ final class SecuritySetup {
 
     private Administrator administrator(String user) throws StartupFailedException {
         String password = Administrator.newPassword();
-        return new Administrator(user, password, (String) core.call(PASSWORDS, "hash", password.toCharArray()));
+        return new Administrator(user, password, (String) core.call(PASSWORDS, "hash", password.toCharArray()), (String)
+                core.call(SCRAM_VERIFIER, "hash", password.toCharArray()));
     }
 
     /** Locks the data directory against both a running node and a node that is still starting. */

@@ -17,7 +17,7 @@ class SecureReportTest {
 
     @Test
     void reportHasOnlyPasswordAndNodeFileHasOnlyHash() {
-        Administrator administrator = new Administrator("admin", Administrator.newPassword(), "HASH");
+        Administrator administrator = new Administrator("admin", Administrator.newPassword(), "HASH", "SCRAM HASH");
 
         assertThat(new SecureReport("title").administrator(administrator).text())
                 .contains(administrator.password())

@@ -127,12 +127,21 @@ public final class AccessJson {
         }
     }
 
-    @Schema(requiredProperties = {"name", "roles", "hasPassword"})
-    public record UserDetails(String name, List<String> roles, boolean hasPassword) {
+    @Schema(requiredProperties = {"name", "roles", "hasPassword", "hasScram"})
+    public record UserDetails(
+            String name,
+            List<String> roles,
+            boolean hasPassword,
+
+            @Schema(description = "Whether the password also works with SCRAM, for Kafka clients.")
+            boolean hasScram) {
 
         public static UserDetails of(User user) {
             return new UserDetails(
-                    user.name(), sorted(user.roles()), user.passwordHash().isPresent());
+                    user.name(),
+                    sorted(user.roles()),
+                    user.passwordHash().isPresent(),
+                    user.scram().isPresent());
         }
     }
 

@@ -116,7 +116,8 @@ public class AccessText implements MessageBodyWriter<Record> {
     }
 
     private static List<String> row(UserDetails user) {
-        return List.of(user.name(), String.join(", ", user.roles()), user.hasPassword() ? "yes" : "none");
+        String password = user.hasScram() ? "yes, with SCRAM" : "yes";
+        return List.of(user.name(), String.join(", ", user.roles()), user.hasPassword() ? password : "none");
     }
 
     private static List<String> row(QuotaJson quota) {

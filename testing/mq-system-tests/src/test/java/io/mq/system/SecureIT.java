@@ -90,7 +90,10 @@ class SecureIT {
     void securedDirectoryKeepsItsMessagesAndRequiresAuthentication() throws Exception {
         SingleSignOn sso = new SingleSignOn();
         useWithoutSecurity(ServerOptions.in(directory));
-        ServerOptions options = ServerOptions.in(directory).with(sso.publishTo(directory.resolve("keys.json")));
+        ServerOptions options = ServerOptions.in(directory)
+                .with(sso.publishTo(directory.resolve("keys.json")))
+                .withKafka()
+                .with("mq.access.scram", "true");
         Login administrator = SecuredDirectory.secure(options);
         Login anonymous = new Login(administrator.authorities(), Optional.empty(), Optional.empty());
         Path guess = Files.writeString(directory.resolve("guess"), "guess");
@@ -119,6 +122,7 @@ class SecureIT {
                 assertThat(listTopics(server, wrongPassword)).isEqualTo(Status.Code.UNAUTHENTICATED);
                 assertThat(listTopics(server, Login.NONE)).isEqualTo(Status.Code.UNAVAILABLE);
                 assertNamesCannotInjectLines(server, administrator);
+                assertScramSignsIn(server, options, administrator, isFirst ? "SCRAM-SHA-256" : "SCRAM-SHA-512");
                 assertThat(reflect(server, administrator)).isEqualTo(Status.Code.OK);
                 assertThat(reflect(server, anonymous))
                         .isEqualTo(isFirst ? Status.Code.UNAUTHENTICATED : Status.Code.OK);
@@ -141,6 +145,21 @@ class SecureIT {
             assertThat(options.dataDirectory().resolve("security/first-administrator.properties"))
                     .doesNotExist();
         }
+    }
+
+    private void assertScramSignsIn(ServerProcess server, ServerOptions options, Login login, String mechanism)
+            throws Exception {
+        String kcat =
+                "kcat -L -m 90 -b %s -X security.protocol=SASL_SSL -X ssl.ca.location=%s -X sasl.mechanism=%s -X sasl.username=admin -X sasl.password=%s"
+                        .formatted(
+                                options.kafkaAddress(),
+                                login.authorities().orElseThrow(),
+                                mechanism,
+                                Files.readString(login.secret().orElseThrow()));
+        assertThat(ProgramRun.in(directory, kcat).output()).contains("topic \"orders\"");
+        assertThat(get(server, login, "/api/v1/access/users").body())
+                .contains("\"hasScram\":true")
+                .doesNotContain("4096:");
     }
 
     private static void useWithoutSecurity(ServerOptions options) throws IOException {

@@ -45,7 +45,9 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         QUOTA(4),
         TOPIC_CREATOR(5),
         /** Requires feature level 8 (mq 0.4.0). */
-        FILTER_SCOPE(6);
+        FILTER_SCOPE(6),
+        /** Requires feature level 10 (mq 0.6.0). */
+        SECRET(7);
 
         private final byte number;
 
@@ -101,8 +103,17 @@ public record AccessEntry(Key key, Map<String, String> fields) {
     /** Returns a copy in which the fields of {@code change} replace the fields of the same name. */
     public AccessEntry with(AccessEntry change) {
         Map<String, String> all = new TreeMap<>(fields);
+        if (change.fields.containsKey(User.PASSWORD)) {
+            // The old password must stop working, even if the node that changes it creates no verifiers.
+            all.remove(User.SCRAM);
+        }
         all.putAll(change.fields);
         return new AccessEntry(key, all);
+    }
+
+    /** Returns whether this is a secret or has a SCRAM verifier, which both require feature level 10. */
+    public boolean isForScram() {
+        return key.type() == Type.SECRET || fields.containsKey(User.SCRAM);
     }
 
     /** Returns the estimated heap size of this entry in the {@link AccessPolicy}. */
@@ -148,6 +159,12 @@ public record AccessEntry(Key key, Map<String, String> fields) {
             throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
+    }
+
+    /** Omits the values, which include password hashes and secrets. */
+    @Override
+    public String toString() {
+        return "%s %s %s".formatted(key.type(), key.name(), new TreeMap<>(fields).keySet());
     }
 
     public static AccessEntry read(Key key, byte[] fieldBytes) {

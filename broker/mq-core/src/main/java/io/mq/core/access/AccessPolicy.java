@@ -36,6 +36,8 @@ public final class AccessPolicy {
     /** Keyed by group name. */
     private final Map<String, FilterScope> filterScopes = new ConcurrentHashMap<>();
 
+    private final Map<String, Secret> secrets = new ConcurrentHashMap<>();
+
     private final AtomicLong heapBytes = new AtomicLong();
 
     private volatile int revision;
@@ -125,6 +127,10 @@ public final class AccessPolicy {
         return filterScopes.values().stream();
     }
 
+    public Optional<Secret> secret(String name) {
+        return Optional.ofNullable(secrets.get(name));
+    }
+
     private static <T> List<T> sorted(Collection<T> values, Comparator<T> order) {
         List<T> all = new ArrayList<>(values);
         all.sort(order);
@@ -175,6 +181,7 @@ public final class AccessPolicy {
             case QUOTA -> Optional.ofNullable(quotas.get(key.name())).map(Quota::toEntry);
             case TOPIC_CREATOR -> Optional.ofNullable(creators.get(key.name())).map(TopicCreator::toEntry);
             case FILTER_SCOPE -> filterScope(key.name()).map(FilterScope::toEntry);
+            case SECRET -> secret(key.name()).map(Secret::toEntry);
         };
     }
 
@@ -200,6 +207,7 @@ public final class AccessPolicy {
             case QUOTA -> quotas.put(entry.key().name(), Quota.of(entry));
             case TOPIC_CREATOR -> creators.put(entry.key().name(), TopicCreator.of(entry));
             case FILTER_SCOPE -> filterScopes.put(entry.key().name(), FilterScope.of(entry));
+            case SECRET -> secrets.put(entry.key().name(), Secret.of(entry));
         }
         heapBytes.addAndGet(heapBytes(entry.key()) - bytesBefore);
         changed();
@@ -264,6 +272,7 @@ public final class AccessPolicy {
             case QUOTA -> quotas.remove(key.name());
             case TOPIC_CREATOR -> creators.remove(key.name());
             case FILTER_SCOPE -> filterScopes.remove(key.name());
+            case SECRET -> secrets.remove(key.name());
         }
     }
 
@@ -277,6 +286,7 @@ public final class AccessPolicy {
         quotas.clear();
         creators.clear();
         filterScopes.clear();
+        secrets.clear();
         changed();
     }
 

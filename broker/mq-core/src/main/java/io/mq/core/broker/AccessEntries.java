@@ -45,6 +45,11 @@ public final class AccessEntries {
         return catalog.hasLevel(FeatureLevels.RELEASE_0_6);
     }
 
+    /** Returns whether every node keeps SCRAM verifiers and secrets. Version 0.5.0 knows neither. */
+    public boolean supportsScram() {
+        return catalog.hasLevel(FeatureLevels.RELEASE_0_6);
+    }
+
     public boolean hasFilter(String group) {
         return catalog.state()
                 .groups()

@@ -30,6 +30,14 @@ public final class AccessSettings {
             "The field of a client certificate that holds the user name: the subject's common name, or the first subject alternative name of the given type. For a URI, the last segment is used.",
             text -> oneOf(text, "common-name", "email", "dns", "uri"));
 
+    public static final Setting<Boolean> SCRAM = GROUP.add(
+            "mq.access.scram",
+            "boolean",
+            "false",
+            "true, false",
+            "Whether Kafka clients can sign in with SCRAM-SHA-256 and SCRAM-SHA-512. Only passwords that are set while this is true work with SCRAM. Use the same value on every node.",
+            text -> Boolean.valueOf(oneOf(text, "true", "false")));
+
     public static final Setting<Boolean> OPEN_REFLECTION = GROUP.add(
             "mq.access.open-reflection",
             "boolean",

@@ -21,6 +21,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.session.auth.PasswordChecks;
+import io.mq.core.session.auth.ScramVerifiers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -65,6 +66,7 @@ public final class AccessAdministration {
     private final AuditTrail trail;
     private final AccessEntries entries;
     private final PasswordChecks passwords;
+    private final ScramVerifiers scram;
     private final TokenLimit tokenLimit;
     private final InstantSource clock;
     private final RandomGenerator random;
@@ -81,6 +83,7 @@ public final class AccessAdministration {
             AuditTrail trail,
             AccessEntries entries,
             PasswordChecks passwords,
+            ScramVerifiers scram,
             TokenLimit tokenLimit,
             InstantSource clock,
             RandomGenerator random) {
@@ -88,6 +91,7 @@ public final class AccessAdministration {
         this.trail = trail;
         this.entries = entries;
         this.passwords = passwords;
+        this.scram = scram;
         this.tokenLimit = tokenLimit;
         this.clock = clock;
         this.random = random;
@@ -160,7 +164,10 @@ public final class AccessAdministration {
             throw BrokerException.of(
                     Reason.USER_EXISTS, "user '%s' already exists".formatted(valid), Map.of("name", valid));
         }
-        return hash(valid, password).thenCompose(hash -> create(new User(valid, hash, validRoles, "")));
+        return hash(valid, password)
+                .thenCombine(
+                        scram.create(password), (hash, verifier) -> new User(valid, hash, verifier, validRoles, ""))
+                .thenCompose(this::create);
     }
 
     /** Changes the password and the roles. An empty argument leaves that attribute unchanged. */
@@ -178,8 +185,8 @@ public final class AccessAdministration {
                 validRoles.map(given -> before.withRoles(given).toString()).orElse("user " + name);
         // Send only the changed fields, because this node's copy of the other fields may be stale.
         return hash(name, password)
-                .thenCompose(hash -> change(
-                        "alter", object, () -> entries.put(User.change(name, hash, validRoles), Expected.SOMETHING)))
+                .thenCombine(scram.create(password), (hash, verifier) -> User.change(name, hash, verifier, validRoles))
+                .thenCompose(entry -> change("alter", object, () -> entries.put(entry, Expected.SOMETHING)))
                 .thenApply(isNew -> requireUser(name));
     }
 

@@ -20,6 +20,8 @@ import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.session.auth.ForwardedCaller;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.session.auth.PasswordChecks;
+import io.mq.core.session.auth.ScramAttempt;
+import io.mq.core.session.auth.ScramVerifiers;
 import io.mq.core.session.auth.SignInMetrics;
 import io.mq.core.session.auth.VerifiedHeaderCache;
 import io.mq.core.session.quota.Account;
@@ -63,6 +65,7 @@ public final class Sessions {
     private final InstantSource clock;
     private final RandomGenerator random;
     private final PasswordChecks passwords;
+    private final ScramVerifiers scram;
     private final TokenLimit tokenLimit;
     private final VerifiedHeaderCache knownHeaders;
     private final SignInMetrics metrics = new SignInMetrics();
@@ -101,6 +104,8 @@ public final class Sessions {
         this.clock = platform.clock();
         this.random = platform.random();
         this.passwords = new PasswordChecks(policy, externalUsers, broker.refusals(), platform.nanoClock());
+        this.scram =
+                new ScramVerifiers(config.hasScram(), broker.accessEntries(), broker.refusals(), passwords, random);
         this.knownHeaders = new VerifiedHeaderCache(random, platform.nanoClock());
         this.accounts = new Accounts(platform.nanoClock());
         this.tokenLimit = new TokenLimit(policy, clock, broker.memory().capacities());
@@ -132,6 +137,10 @@ public final class Sessions {
     /** Returns a number that changes whenever this node applies a change of users, tokens or rules. */
     public int policyRevision() {
         return policy.revision();
+    }
+
+    public ScramVerifiers scram() {
+        return scram;
     }
 
     public SignInMetrics metrics() {
@@ -220,10 +229,23 @@ public final class Sessions {
             if (failure == null) {
                 return counted.complete(signedIn);
             }
-            failed(credentials.address(), Failures.cause(failure));
+            failed(credentials.address(), failure, Failures.cause(failure).getMessage());
             return counted.completeExceptionally(Failures.cause(failure));
         });
         return counted;
+    }
+
+    /** Like {@link #signIn(Credentials)}. SCRAM needs the right password even if authentication is off. */
+    public CompletableFuture<Session> signIn(ScramAttempt attempt, String address) {
+        return scram.check(attempt, address)
+                .thenApply(identity -> isOn() ? session(identity, address) : unrestricted)
+                .whenComplete((session, failure) -> {
+                    if (Failures.hasReason(failure, Reason.UNAUTHENTICATED)) {
+                        failed(address, failure, scram.explain(attempt));
+                    } else if (failure != null) {
+                        failed(address, failure, Failures.cause(failure).getMessage());
+                    }
+                });
     }
 
     /**
@@ -254,13 +276,11 @@ public final class Sessions {
         return credentials.authorization().isEmpty() && isNode.test(credentials.certificates());
     }
 
-    private void failed(String address, Throwable why) {
+    private void failed(String address, Throwable why, String detail) {
         metrics.failed();
-        boolean isThrottled = why instanceof BrokerException refusal && refusal.reason() == Reason.BROKER_BUSY;
-        if (!isThrottled) {
+        if (!Failures.hasReason(why, Reason.BROKER_BUSY)) {
             // Throttled attempts are not audited, because an attacker could flood the audit log with them.
-            audit.add(new Audit.Event(
-                    clock.instant(), "", address, "sign in", "", Audit.Outcome.REFUSED, why.getMessage()));
+            audit.add(new Audit.Event(clock.instant(), "", address, "sign in", "", Audit.Outcome.REFUSED, detail));
         }
     }
 
@@ -401,7 +421,7 @@ public final class Sessions {
 
     AccessAdministration administration(Authorizer authorizer, AuditTrail trail) {
         return new AccessAdministration(
-                authorizer, trail, broker.accessEntries(), passwords, tokenLimit, clock, random);
+                authorizer, trail, broker.accessEntries(), passwords, scram, tokenLimit, clock, random);
     }
 
     private static void end(Consumer<BrokerException> call, BrokerException reason) {

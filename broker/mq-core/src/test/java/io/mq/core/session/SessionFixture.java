@@ -64,7 +64,7 @@ abstract class SessionFixture {
     void openSessions() {
         sessions = new Sessions(
                 fixture.broker(),
-                new SessionConfig(SignIn.REQUIRED, CertificateUsers.COMMON_NAME, TrustedProxies.NONE),
+                new SessionConfig(SignIn.REQUIRED, CertificateUsers.COMMON_NAME, TrustedProxies.NONE, true),
                 chain -> !chain.isEmpty(),
                 ExternalUsers.NONE,
                 auditEvents::add,

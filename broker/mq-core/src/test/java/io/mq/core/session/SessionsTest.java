@@ -111,7 +111,7 @@ class SessionsTest {
     private Sessions sessions(SignIn mode, ExternalUsers others) {
         return new Sessions(
                 fixture.broker(),
-                new SessionConfig(mode, CertificateUsers.COMMON_NAME, TrustedProxies.NONE),
+                new SessionConfig(mode, CertificateUsers.COMMON_NAME, TrustedProxies.NONE, false),
                 chain -> !chain.isEmpty(),
                 others,
                 new KeptAudit(),

@@ -2,12 +2,14 @@ package io.mq.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.access.Scram;
 import io.mq.core.access.TestPasswords;
 import io.mq.core.access.User;
 import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.session.auth.Credentials;
+import io.mq.core.session.auth.ScramAttempt;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -47,6 +49,16 @@ class StaleReplicaTest extends SessionFixture {
 
     private void addAlice() {
         put(new User("alice", Optional.of(TestPasswords.hash("right")), Set.of(), "").toEntry());
+    }
+
+    private CompletableFuture<Session> prove(String user, boolean isRight) {
+        var verifier = sessions.scram().find(user).join();
+        Optional<byte[]> signature = isRight ? Optional.of(new byte[0]) : Optional.empty();
+        return sessions.signIn(new ScramAttempt(Scram.SHA_256, user, verifier, signature), "192.0.2.1");
+    }
+
+    private void addScramUser(String name) {
+        admin.access().createUser(name, Optional.of("right"), Set.of()).join();
     }
 
     private Reason confirm(BrokerException refusal) {
@@ -116,6 +128,49 @@ class StaleReplicaTest extends SessionFixture {
         addAlice();
 
         assertThat(signInAsAlice("right").join().userName()).isEqualTo("alice");
+    }
+
+    @Test
+    void emptyNodeSendsNoScramChallenge() {
+        setConnected(false);
+
+        assertRefused(Reason.NOT_LEADER, sessions.scram().find("alice")::join);
+    }
+
+    @Test
+    void scramClientRetriesIfItsUserArrivesDuringTheBarrier() {
+        sessions.scram().find("alice").join();
+        CompletableFuture<Void> barrier = new CompletableFuture<>();
+        sessions.refusals().deferUntil(barrier);
+        var withDecoy = prove("alice", false);
+
+        addScramUser("alice");
+        barrier.complete(null);
+
+        assertRefused(Reason.NOT_LEADER, withDecoy::join);
+        assertThat(prove("alice", true).join().userName()).isEqualTo("alice");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, UNAUTHENTICATED, BROKER_BUSY", "false, NOT_LEADER, NOT_LEADER"})
+    void scramGuessingIsThrottledButSparesEarlierUsersOfTheAddress(
+            boolean isConnected, Reason wrong, Reason throttled) {
+        addScramUser("alice");
+        addScramUser("bob");
+        prove("bob", true).join();
+        setConnected(isConnected);
+
+        for (String user : List.of("alice", "bob")) {
+            assertThat(prove("bob", true).join().userName()).isEqualTo("bob");
+            for (int i = 0; i < 6; i++) {
+                assertRefused(wrong, prove(user, false)::join);
+            }
+            assertRefused(throttled, prove(user, true)::join);
+        }
+
+        assertRefused(throttled, signInAsAlice("right")::join);
+        now = now.plusSeconds(2);
+        assertThat(prove("alice", true).join().userName()).isEqualTo("alice");
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.mq.core.simulation;
 import static io.mq.core.simulation.model.TopicRules.UNLIMITED;
 
 import io.mq.core.access.AccessEntry;
+import io.mq.core.access.ScramVerifier;
 import io.mq.core.access.User;
 import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.group.SeekRequest;
@@ -274,7 +275,13 @@ final class Administrator {
         Set<String> roles = IntStream.range(0, scenario.oneOf(1, 1, 150))
                 .mapToObj(i -> "r".repeat(220) + i)
                 .collect(Collectors.toSet());
-        AccessEntry user = new User("user", Optional.empty(), roles, "").toEntry();
+        AccessEntry user = new User(
+                        "user",
+                        Optional.of("hash"),
+                        Optional.of(new ScramVerifier("keys")).filter(keys -> roles.size() == 1),
+                        roles,
+                        "")
+                .toEntry();
         world.call(
                 "change a user",
                 broker -> scenario.chance(50)

@@ -45,7 +45,7 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
 
     @Override
     public int requiredLevel() {
-        return AccessRule.altersGroups(entry) ? FeatureLevels.RELEASE_0_6 : type().level();
+        return AccessRule.altersGroups(entry) || entry.isForScram() ? FeatureLevels.RELEASE_0_6 : type().level();
     }
 
     @Override
@@ -69,11 +69,12 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
 
     /**
      * Returns by how many heap bytes this command would grow the access policy, for the check against the memory limit.
-     * Returns 0 for an administrator created by {@code mq secure}, so that this user can be created even at the limit.
+     * Returns 0 for a secret and for an administrator created by {@code mq secure}, so that signing in works at the limit.
      */
     private long heapGrowth(AccessPolicy policy) {
-        if (entry.key().type() == AccessEntry.Type.USER
-                && !User.of(entry).origin().isEmpty()) {
+        AccessEntry.Type type = entry.key().type();
+        if (type == AccessEntry.Type.SECRET
+                || (type == AccessEntry.Type.USER && !User.of(entry).origin().isEmpty())) {
             return 0;
         }
         Optional<AccessEntry> before = policy.find(entry.key());

@@ -1,6 +1,7 @@
 package io.mq.core.session.auth;
 
 import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.AccessToken;
 import io.mq.core.access.Passwords;
 import io.mq.core.access.User;
 import io.mq.core.broker.RefusalCheck;
@@ -10,8 +11,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.CharBuffer;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,6 +57,8 @@ public final class PasswordChecks {
      */
     private static final int CONCURRENT_ATTEMPTS_MAX = 2;
 
+    private static final int PROVEN_MAX = 10_000;
+
     private static final long IDLE_SECONDS = 10;
 
     private final AccessPolicy policy;
@@ -76,6 +81,9 @@ public final class PasswordChecks {
     private final Map<Attempt, CompletableFuture<Identity>> inProgress = new ConcurrentHashMap<>();
 
     private final Semaphore calls = new Semaphore(CALLS_MAX);
+
+    /** Digests of the addresses and users that have passed {@link #checkProof}, oldest first. Guarded by itself. */
+    private final Set<String> proven = new LinkedHashSet<>();
 
     /** Whether the last call to an identity store failed. Used to log only one warning per outage. */
     private volatile boolean isStoreFailing;
@@ -124,6 +132,41 @@ public final class PasswordChecks {
     }
 
     /**
+     * Like {@link #check}, for a proof that is cheap enough to check on the caller's thread.
+     *
+     * <p>Proofs cannot be cached, so one misconfigured program would lock out all others at its address. A user who has
+     * signed in from an address before is therefore throttled there only by failures under that name.
+     */
+    CompletableFuture<Identity> checkProof(String user, String address, Supplier<Optional<Identity>> lookup) {
+        String pair = AccessToken.hash(address + " " + user);
+        // The lock also keeps parallel guesses from passing the throttle together.
+        synchronized (proven) {
+            String source = proven.contains(pair) ? pair : address;
+            try {
+                CompletableFuture<Identity> check = refusals.mayBeBehind()
+                        ? checkInReplica(user, source, lookup)
+                        : CompletableFuture.completedFuture(checkNow(user, source, lookup));
+                return check.thenApply(identity -> {
+                    addProven(pair);
+                    return identity;
+                });
+            } catch (BrokerException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+    }
+
+    private void addProven(String pair) {
+        synchronized (proven) {
+            proven.remove(pair);
+            proven.add(pair);
+            if (proven.size() > PROVEN_MAX) {
+                proven.remove(proven.iterator().next());
+            }
+        }
+    }
+
+    /**
      * Limits concurrent attempts per user and address. Otherwise an attacker could fill the queue before the first
      * failure triggers the login throttle.
      */
@@ -150,7 +193,7 @@ public final class PasswordChecks {
         return enqueue(() -> Passwords.hash(password.toCharArray()));
     }
 
-    private <T> CompletableFuture<T> enqueue(Supplier<T> work) {
+    <T> CompletableFuture<T> enqueue(Supplier<T> work) {
         try {
             return CompletableFuture.supplyAsync(work, checks);
         } catch (RejectedExecutionException e) {

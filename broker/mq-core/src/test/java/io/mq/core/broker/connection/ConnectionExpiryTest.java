@@ -58,7 +58,7 @@ class ConnectionExpiryTest {
         connections = broker.connections();
         session = new Sessions(
                         broker,
-                        new SessionConfig(SignIn.OFF, CertificateUsers.COMMON_NAME, TrustedProxies.NONE),
+                        new SessionConfig(SignIn.OFF, CertificateUsers.COMMON_NAME, TrustedProxies.NONE, false),
                         chain -> false,
                         ExternalUsers.NONE,
                         Audit.NONE,

@@ -3,11 +3,15 @@ package io.mq.kafka.auth;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.core.access.AccessToken;
+import io.mq.core.session.Sessions;
+import io.mq.core.session.auth.Credentials;
 import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import javax.security.sasl.SaslException;
 
-/** The SASL mechanisms. Each turns the client's one message into the {@code authorization} header of mq's other APIs. */
-enum Mechanism {
+/** The SASL mechanisms with one round. Each turns its message into the {@code authorization} header of mq's other APIs. */
+enum HeaderMechanism implements SaslRound {
 
     /** RFC 4616. */
     PLAIN {
@@ -48,6 +52,13 @@ enum Mechanism {
 
     private static final String BEARER = "auth=Bearer ";
 
-    /** @throws SaslException if the message is malformed; the error never quotes it */
+    @Override
+    public CompletableFuture<Outcome> evaluate(Sessions sessions, Credentials peer, byte[] message)
+            throws SaslException {
+        Credentials credentials =
+                new Credentials(Optional.of(authorization(message)), peer.certificates(), peer.address());
+        return sessions.signIn(credentials).thenApply(session -> new SignedIn("", credentials, session));
+    }
+
     abstract String authorization(byte[] message) throws SaslException;
 }

@@ -1,0 +1,22 @@
+package io.mq.core.access;
+
+import java.util.Map;
+
+/** A random value that all nodes share, and that no API reveals. */
+public record Secret(String name, String value) {
+
+    private static final String VALUE = "value";
+
+    public AccessEntry toEntry() {
+        return AccessEntry.of(AccessEntry.Type.SECRET, name, Map.of(VALUE, value));
+    }
+
+    static Secret of(AccessEntry entry) {
+        return new Secret(entry.key().name(), entry.fields().get(VALUE));
+    }
+
+    @Override
+    public String toString() {
+        return "secret " + name;
+    }
+}

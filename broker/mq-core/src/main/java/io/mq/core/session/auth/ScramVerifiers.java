@@ -1,0 +1,121 @@
+package io.mq.core.session.auth;
+
+import io.mq.core.access.AccessToken;
+import io.mq.core.access.ScramVerifier;
+import io.mq.core.access.Secret;
+import io.mq.core.access.User;
+import io.mq.core.broker.AccessEntries;
+import io.mq.core.broker.RefusalCheck;
+import io.mq.core.command.access.PutAccessEntryCommand.Expected;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+
+/**
+ * Creates and finds SCRAM verifiers. A name without a verifier gets a decoy, whose salt is the same on every node and
+ * after every restart, so that a client cannot find out which users exist.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class ScramVerifiers {
+
+    private static final String DECOY_SECRET = "scram-decoys";
+
+    private final boolean isOn;
+    private final AccessEntries entries;
+    private final RefusalCheck refusals;
+    private final PasswordChecks passwords;
+    private final RandomGenerator random;
+
+    public ScramVerifiers(
+            boolean isOn,
+            AccessEntries entries,
+            RefusalCheck refusals,
+            PasswordChecks passwords,
+            RandomGenerator random) {
+        this.isOn = isOn;
+        this.entries = entries;
+        this.refusals = refusals;
+        this.passwords = passwords;
+        this.random = random;
+    }
+
+    public boolean isOn() {
+        return isOn;
+    }
+
+    /** Returns the verifier for a new password, or none if SCRAM is off or the upgrade to 0.6.0 is unfinished. */
+    public CompletableFuture<Optional<ScramVerifier>> create(Optional<String> password) {
+        CompletableFuture<Optional<ScramVerifier>> none = CompletableFuture.completedFuture(Optional.empty());
+        if (!isOn || password.isEmpty()) {
+            return none;
+        }
+        CompletableFuture<Void> levelKnown =
+                entries.supportsScram() ? CompletableFuture.completedFuture(null) : refusals.catchUp();
+        char[] chars = password.get().toCharArray();
+        return levelKnown.thenCompose(done -> entries.supportsScram()
+                ? passwords.enqueue(() -> Optional.of(new ScramVerifier(ScramVerifier.hash(chars))))
+                : none);
+    }
+
+    /** Returns the user's verifier or a decoy. Both take the same steps, and fail for the same reasons. */
+    public CompletableFuture<ScramVerifier> find(String user) {
+        CompletableFuture<Void> secretKnown = secret().isPresent()
+                ? CompletableFuture.completedFuture(null)
+                : refusals.catchUp().thenCompose(done -> createSecret());
+        return secretKnown.thenApply(done -> verifierOf(user, entries.policy().user(user)));
+    }
+
+    private ScramVerifier verifierOf(String name, Optional<User> user) {
+        ScramVerifier decoy = ScramVerifier.decoy(secret().orElseThrow(RefusalCheck::behind), name);
+        return user.flatMap(User::scram).orElse(decoy);
+    }
+
+    private Optional<Secret> secret() {
+        return entries.policy().secret(DECOY_SECRET);
+    }
+
+    /** The cluster's first SCRAM sign-in creates the secret. If several race, the first command wins. */
+    private CompletableFuture<Void> createSecret() {
+        if (!entries.supportsScram()) {
+            throw BrokerException.of(
+                    Reason.UPGRADE_UNFINISHED,
+                    "SCRAM needs the formats of mq 0.6.0; run 'mq cluster upgrade', and then set the passwords again");
+        }
+        Secret secret = new Secret(DECOY_SECRET, AccessToken.newSecret(random));
+        return entries.put(secret.toEntry(), Expected.NOTHING)
+                .exceptionallyCompose(failure -> Failures.hasReason(failure, Reason.USER_EXISTS)
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure))
+                .thenCompose(isNew -> refusals.catchUp());
+    }
+
+    /** Decides an attempt, with the errors of {@link PasswordChecks#check}. */
+    public CompletableFuture<Identity> check(ScramAttempt attempt, String address) {
+        return passwords.checkProof(attempt.user(), address, () -> {
+            Optional<User> user = entries.policy().user(attempt.user());
+            if (!verifierOf(attempt.user(), user).equals(attempt.verifier())) {
+                // The client got an outdated salt, so its proof says nothing about its password.
+                throw RefusalCheck.behind();
+            }
+            return attempt.serverSignature()
+                    .flatMap(signature -> user.flatMap(User::passwordHash))
+                    .map(hash -> Identity.ofPassword(attempt.user(), hash));
+        });
+    }
+
+    /** Tells operators why a proof was wrong. Omits an unknown name, which may be a misplaced password. */
+    public String explain(ScramAttempt attempt) {
+        String cause = entries.policy()
+                .user(attempt.user())
+                .map(user -> user.scram().isPresent()
+                        ? "the password of '%s' is wrong".formatted(user.name())
+                        : "'%s' has no SCRAM verifier; set the password at a node with mq.access.scram=true"
+                                .formatted(user.name()))
+                .orElse("the user does not exist in mq");
+        return attempt.variant().mechanism() + ": " + cause;
+    }
+}
