@@ -180,7 +180,7 @@ final class BatchMatcher {
                 boolean needsExactFit = gaps.contains(between)
                         && pending.stream().anyMatch(each -> each.isApplied && each.fingerprint.producer != 0);
                 if (!hasMatch || !(fill(pending, between, gaps) || fill(accepted, between, gaps) || needsExactFit)) {
-                    fillBefore(pending, endOfJournaled(between), gaps, !hasMatch);
+                    fillBefore(pending, between, gaps, !hasMatch);
                 }
                 pending.clear();
                 next = batch.offset + batch.fingerprint.count;
@@ -307,16 +307,21 @@ final class BatchMatcher {
     }
 
     /**
-     * Fills a gap that ends at an offset with the last batches. The earlier ones may have been tiered or deleted.
+     * Fills the gaps at the end of a range with the last batches. The earlier ones may have been tiered or deleted.
      *
      * @param isJournalStart whether no batch precedes them in the journal, which may then begin inside the gap
      */
-    private void fillBefore(List<Journaled> batches, long end, List<Range> gaps, boolean isJournalStart) {
+    private void fillBefore(List<Journaled> batches, Range between, List<Range> gaps, boolean isJournalStart) {
+        long end = endOfJournaled(between);
         long start = end;
         for (int first = batches.size() - 1; first >= 0 && !batches.get(first).mayBeRefused; first--) {
             start -= batches.get(first).fingerprint.count;
             if (gaps.contains(new Range(start, end))) {
                 place(batches.subList(first, batches.size()), start);
+                if (start > between.start() && unjournaled.containsKey(start)) {
+                    // A stored batch that the journal lacks may separate this gap from another.
+                    fillBefore(batches.subList(0, first), new Range(between.start(), start), gaps, isJournalStart);
+                }
                 return;
             }
         }

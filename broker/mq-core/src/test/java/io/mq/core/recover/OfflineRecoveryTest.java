@@ -1150,8 +1150,9 @@ class OfflineRecoveryTest {
         assertThat(read("orders", 3)).containsExactly("m3-text");
     }
 
-    @Test
-    void journalFillsAGapBeforeACommitWhosePrepareIsLost() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void journalFillsAGapBeforeACommitWhosePrepareIsLost(boolean hasGapAfterIt) throws IOException {
         start();
         publish("m0-text");
         node.broker()
@@ -1167,6 +1168,9 @@ class OfflineRecoveryTest {
         crash(Survival.EVERYTHING);
         checkpoint = Optional.empty();
         damage(ORDERS, "m1-text");
+        if (hasGapAfterIt) {
+            damage(ORDERS, "m3-text");
+        }
 
         recover();
 
