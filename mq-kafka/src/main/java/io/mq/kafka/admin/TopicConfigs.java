@@ -78,6 +78,8 @@ final class TopicConfigs {
     private static final Map<String, String> APPLIED = Map.of(
             "compression.type",
             "producer",
+            "max.decompressed.message.bytes",
+            "2147483639",
             "message.timestamp.type",
             "CreateTime",
             "message.timestamp.before.max.ms",

@@ -61,7 +61,8 @@ public final class InboundConverter {
                 .orElseGet(settings::messageBytesMax);
         boolean fitsCompressed = codec != Compression.NONE && batch.sizeInBytes() <= topicBytesMax;
         this.nodeBytesMax = nodeBytesMax;
-        this.messageBytesMax = fitsCompressed ? nodeBytesMax : Math.min(topicBytesMax, nodeBytesMax);
+        this.messageBytesMax =
+                Math.min(nodeBytesMax, Math.max(topicBytesMax, fitsCompressed ? settings.decompressedBytesMax() : 0));
         this.nowMillis = nowMillis;
         this.needsKey = topic.config().isCompacted();
         this.keepsCreateTime = !settings.usesAppendTime();
@@ -167,7 +168,7 @@ public final class InboundConverter {
         String limit = bytes > nodeBytesMax
                 ? "the node allows %d whatever max.message.bytes says; send smaller records or raise mq.limits.message-bytes-max"
                         .formatted(nodeBytesMax)
-                : "topic '%s' allows %d; compress the batch to that size or raise max.message.bytes"
+                : "topic '%s' allows %d; send smaller records or raise max.message.bytes"
                         .formatted(topic.name(), messageBytesMax);
         return new RecordTooLargeException("record %d has %d bytes, but %s".formatted(index, bytes, limit));
     }

@@ -36,6 +36,10 @@ public record RecordSettings(KafkaTopicConfig config) {
         return limit(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
     }
 
+    long decompressedBytesMax() {
+        return limit(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG);
+    }
+
     long ageMillisMax() {
         return timestampLimit(TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG);
     }

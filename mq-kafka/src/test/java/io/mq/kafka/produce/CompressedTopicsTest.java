@@ -79,6 +79,14 @@ class CompressedTopicsTest {
     }
 
     @Test
+    void topicCanLimitHowFarARecordExpands() {
+        String topic = topic(kafka, LIMITED.with(setting("max.decompressed.message.bytes", "150000")));
+
+        assertThat(send(topic, "zstd", new byte[150_000])).isEqualTo(Errors.NONE);
+        assertThat(send(topic, "zstd", new byte[150_001])).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+    }
+
+    @Test
     void limitThatWasAboveTheNodesAppliesOnceTheNodesIsHigher() {
         String topic = topic(kafka, setting("max.message.bytes", "1000"));
 
