@@ -11,7 +11,7 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLException;
 
 /** A certificate authority with the node's certificate and those of clients, made once for all tests. */
-final class TestCertificates {
+public final class TestCertificates {
 
     private static final String KEY = "ec -pkeyopt ec_paramgen_curve:P-256";
 
@@ -43,7 +43,7 @@ final class TestCertificates {
     }
 
     /** Returns a node that requires authentication and TLS, and accepts client certificates. */
-    static TestKafka securedNode() {
+    public static TestKafka securedNode() {
         return TestKafka.with(
                 "mq.access.sign-in=required",
                 "mq.tls.certificate=" + FILES.file("server.pem"),
@@ -52,7 +52,7 @@ final class TestCertificates {
     }
 
     /** @param name {@code admin}, {@code stranger} or {@code impostor/admin}; empty for no client certificate */
-    static SocketFactory sockets(String name) {
+    public static SocketFactory sockets(String name) {
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK)
                 .trustManager(authority().toFile());

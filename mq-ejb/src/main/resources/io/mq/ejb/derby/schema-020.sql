@@ -21,3 +21,8 @@ CREATE TABLE appended_occurrence (
   sequence_no  BIGINT NOT NULL,
   PRIMARY KEY (topic_id, partition_no)
 );
+
+CREATE TABLE kafka_group_id (
+  group_name VARCHAR(255)  NOT NULL PRIMARY KEY,
+  group_id   VARCHAR(1024) NOT NULL
+);

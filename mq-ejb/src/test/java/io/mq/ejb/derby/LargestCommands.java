@@ -46,6 +46,7 @@ import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.kafka.SetGroupIdCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.log.AcceptGapCommand;
@@ -112,6 +113,7 @@ import io.mq.core.message.DeliveryLimits;
 import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.MissedPolicy;
 import io.mq.core.message.ModifiedUtf8;
 import io.mq.core.message.Names;
@@ -258,6 +260,7 @@ final class LargestCommands {
                 new SetOffsetsCommand.Offset(PARTITION, Long.MAX_VALUE, text(Short.MAX_VALUE));
         add(
                 new ElectCoordinatorCommand(new CoordinatorEpoch(0, 0)),
+                new SetGroupIdCommand(coordinator, name(), Optional.of(text(KafkaGroupId.CHARS_MAX))),
                 new WriteMembershipCommand(
                         coordinator,
                         List.of(new MembershipRecord(

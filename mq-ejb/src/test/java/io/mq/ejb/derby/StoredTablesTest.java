@@ -178,7 +178,8 @@ class StoredTablesTest {
                                 true,
                                 new OccurrenceCursor(7, 5, 6),
                                 Optional.of(new ScheduleProgress.Occurrence(8, 9, 10)))),
-                row(AppendedOccurrences.TABLE, new PartitionId(1, 2), 3L));
+                row(AppendedOccurrences.TABLE, new PartitionId(1, 2), 3L),
+                row(KafkaGroupState.IDS, "_3A", ":"));
     }
 
     private static <K, V> StateImage row(StateTable<K, V> table, K key, V value) {

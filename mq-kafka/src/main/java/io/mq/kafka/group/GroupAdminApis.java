@@ -3,9 +3,11 @@ package io.mq.kafka.group;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.delivery.MemberDescription;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
+import io.mq.kafka.metadata.AuthorizedOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +103,7 @@ final class GroupAdminApis {
                         .filter(group -> groups.isLogGroup(group.groupId()) && session.seesGroup(group.groupId()))
                         .filter(group -> matches(request.statesFilter(), group.groupState())
                                 && matches(request.typesFilter(), group.groupType()))
+                        .map(group -> group.setGroupId(groups.ids().idOf(group.groupId())))
                         .toList());
     }
 
@@ -115,15 +118,22 @@ final class GroupAdminApis {
     private CompletableFuture<DescribeGroupsResponseData> describe(Call call, DescribeGroupsRequestData request) {
         return GroupRequests.all(request.groups().stream()
                         .distinct()
-                        .map(id -> describe(call, GroupRequests.nameOf(id)).thenApply(group -> group.setGroupId(id)))
+                        .map(KafkaGroupId::of)
+                        .map(id -> describe(call, id).thenApply(group -> {
+                            if (request.includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
+                                group.setAuthorizedOperations(AuthorizedOperations.ofGroup(call.session(), id.name()));
+                            }
+                            return group.setGroupId(id.text()).setErrorMessage(withId(group.errorMessage(), id));
+                        }))
                         .toList())
                 .thenApply(described -> new DescribeGroupsResponseData().setGroups(described));
     }
 
-    private CompletableFuture<DescribedGroup> describe(Call call, String group) {
+    private CompletableFuture<DescribedGroup> describe(Call call, KafkaGroupId id) {
+        String group = id.name();
         return requests.serve(
                         call,
-                        group,
+                        id,
                         KafkaGroupSession::requireVisible,
                         coordinator -> coordinator
                                 .service()
@@ -135,6 +145,11 @@ final class GroupAdminApis {
                             .setErrorCode(error.error().code())
                             .setErrorMessage(call.version() >= 6 ? error.message() : null);
                 });
+    }
+
+    /** Kafka's coordinator knows only the group's name. mq's own messages keep the name, which rules need. */
+    private static String withId(String message, KafkaGroupId id) {
+        return message == null ? null : message.replace("Group " + id.name(), "Group " + id.text());
     }
 
     private DescribedGroup complete(Call call, String group, DescribedGroup known) {
@@ -184,17 +199,23 @@ final class GroupAdminApis {
             Call call, ConsumerGroupDescribeRequestData request) {
         return GroupRequests.all(request.groupIds().stream()
                         .distinct()
-                        .map(id -> describeConsumerGroup(call, GroupRequests.nameOf(id))
-                                .thenApply(group -> group.setGroupId(id)))
+                        .map(KafkaGroupId::of)
+                        .map(id -> describeConsumerGroup(call, id).thenApply(group -> {
+                            if (request.includeAuthorizedOperations() && group.errorCode() == Errors.NONE.code()) {
+                                group.setAuthorizedOperations(AuthorizedOperations.ofGroup(call.session(), id.name()));
+                            }
+                            return group.setGroupId(id.text()).setErrorMessage(withId(group.errorMessage(), id));
+                        }))
                         .toList())
                 .thenApply(described -> new ConsumerGroupDescribeResponseData().setGroups(described));
     }
 
     private CompletableFuture<ConsumerGroupDescribeResponseData.DescribedGroup> describeConsumerGroup(
-            Call call, String group) {
+            Call call, KafkaGroupId id) {
+        String group = id.name();
         return requests.serve(
                         call,
-                        group,
+                        id,
                         KafkaGroupSession::requireVisible,
                         coordinator -> coordinator
                                 .service()
@@ -225,7 +246,7 @@ final class GroupAdminApis {
     private CompletableFuture<DeleteGroupsResponseData> delete(Call call, DeleteGroupsRequestData request) {
         return GroupRequests.all(request.groupsNames().stream()
                         .distinct()
-                        .map(id -> delete(call, GroupRequests.nameOf(id))
+                        .map(id -> delete(call, KafkaGroupId.of(id))
                                 .handle((done, failure) -> new DeletableGroupResult()
                                         .setGroupId(id)
                                         .setErrorCode(
@@ -238,10 +259,11 @@ final class GroupAdminApis {
                 });
     }
 
-    private CompletableFuture<Boolean> delete(Call call, String group) {
+    private CompletableFuture<Boolean> delete(Call call, KafkaGroupId id) {
+        String group = id.name();
         return requests.serve(
                 call,
-                group,
+                id,
                 KafkaGroupSession::requireDeletable,
                 coordinator -> requests.session(call)
                         .delete(

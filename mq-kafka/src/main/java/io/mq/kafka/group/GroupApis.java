@@ -3,6 +3,8 @@ package io.mq.kafka.group;
 import io.mq.core.broker.Broker;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.KafkaGroupId;
+import io.mq.core.session.KafkaGroupSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.UnsupportedUses;
@@ -75,13 +77,13 @@ public final class GroupApis implements AutoCloseable {
         if (type != CoordinatorType.GROUP.id()) {
             return refusal(key, ONLY_GROUPS);
         }
-        String group = GroupRequests.nameOf(key);
+        KafkaGroupId id = KafkaGroupId.of(key);
         try {
-            requests.session(call).requireVisible(group);
+            requests.check(call, id, KafkaGroupSession::requireVisible);
         } catch (BrokerException e) {
             return refusal(key, GroupRequests.errorOf(e));
         }
-        return nodes.leaderOf(call, requests.groups().shardOf(group))
+        return nodes.leaderOf(call, requests.groups().shardOf(id.name()))
                 .map(node -> FindCoordinatorResponse.prepareCoordinatorResponse(Errors.NONE, key, node))
                 .orElseGet(() -> refusal(key, new ApiError(Errors.COORDINATOR_NOT_AVAILABLE)));
     }

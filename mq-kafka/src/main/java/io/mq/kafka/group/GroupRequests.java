@@ -1,13 +1,15 @@
 package io.mq.kafka.group;
 
-import io.mq.batch.NameEscapes;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
+import io.mq.kafka.api.ThrottledWarning;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -18,10 +20,11 @@ import org.apache.kafka.common.requests.ApiError;
 /** The steps that all group requests share: naming the group, authorizing the caller, and finding the coordinator. */
 record GroupRequests(Broker broker, Coordinators coordinators) {
 
-    /** Returns mq's name of a Kafka group, whose id may contain any character. */
-    static String nameOf(String groupId) {
-        return NameEscapes.ofDestination(groupId);
-    }
+    private static final ThrottledWarning REFUSED_IDS =
+            new ThrottledWarning(GroupRequests.class, "A Kafka client cannot use its group: {0}");
+    private static final ThrottledWarning SHARED_GROUPS = new ThrottledWarning(
+            GroupRequests.class,
+            "A Kafka client with the group id {0} shares the offsets of another id, which has that name in mq; change its group.id unless that is intended");
 
     KafkaGroups groups() {
         return broker.groups().kafka();
@@ -31,15 +34,48 @@ record GroupRequests(Broker broker, Coordinators coordinators) {
         return new KafkaGroupSession(call.session(), broker);
     }
 
+    /** Also logs why an id is refused, because most responses have no error message. */
+    void check(Call call, KafkaGroupId id, BiConsumer<KafkaGroupSession, String> permission) {
+        permission.accept(session(call), id.name());
+        try {
+            groups().ids().requireUsable(id);
+        } catch (BrokerException e) {
+            REFUSED_IDS.log(e.getMessage());
+            throw e;
+        }
+    }
+
+    /** Makes an action that may create the group wait until the group's id is stored. */
+    <T> Function<Coordinator, CompletableFuture<T>> claiming(
+            Call call, KafkaGroupId id, Function<Coordinator, CompletableFuture<T>> action) {
+        if (!id.isAmbiguous()) {
+            return action;
+        }
+        return coordinator -> {
+            groups().requireLogGroup(id.name());
+            return groups().ids()
+                    .claim(coordinator.epoch(), id)
+                    .thenComposeAsync(
+                            stored -> {
+                                if (id.isName()
+                                        && !groups().ids().idOf(id.name()).equals(id.text())) {
+                                    SHARED_GROUPS.log(id.name());
+                                }
+                                return action.apply(coordinator);
+                            },
+                            call.worker());
+        };
+    }
+
     /** Checks the permission, and then runs the action on the call's worker with the group's coordinator. */
     <T> CompletableFuture<T> serve(
             Call call,
-            String group,
+            KafkaGroupId id,
             BiConsumer<KafkaGroupSession, String> permission,
             Function<Coordinator, CompletableFuture<T>> action) {
-        return CompletableFuture.completedFuture(group)
+        return CompletableFuture.completedFuture(id.name())
                 .thenCompose(name -> {
-                    permission.accept(session(call), name);
+                    check(call, id, permission);
                     return coordinators.of(name);
                 })
                 .thenComposeAsync(coordinator -> coordinator.serve(action), call.worker());

@@ -3,6 +3,7 @@ package io.mq.kafka.group;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
@@ -70,8 +71,8 @@ final class MemberApis {
     }
 
     private <T> CompletableFuture<T> asMember(
-            Call call, String group, Function<Coordinator, CompletableFuture<T>> action) {
-        CompletableFuture<T> response = requests.serve(call, group, KafkaGroupSession::requireMember, action);
+            Call call, KafkaGroupId id, Function<Coordinator, CompletableFuture<T>> action) {
+        CompletableFuture<T> response = requests.serve(call, id, KafkaGroupSession::requireMember, action);
         // Kafka's coordinator never answers a request that the member has replaced by another.
         call.onCancel(() -> response.completeExceptionally(Errors.NOT_COORDINATOR.exception()));
         return response;
@@ -87,10 +88,10 @@ final class MemberApis {
 
     private CompletableFuture<JoinGroupResponseData> join(Call call, JoinGroupRequestData data) {
         JoinGroupRequestData request = new JoinGroupRequest(data, call.version()).data();
-        String group =
-                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
+        KafkaGroupId id = KafkaGroupId.of(request.groupId());
+        String group = request.setGroupId(id.name()).groupId();
         MemberTracker member = track(call, group, request.memberId(), request.groupInstanceId());
-        return asMember(call, group, coordinator -> {
+        return asMember(call, id, requests.claiming(call, id, coordinator -> {
                     if (request.protocolType().length() > PROTOCOL_TYPE_CHARS_MAX) {
                         throw Errors.INCONSISTENT_GROUP_PROTOCOL.exception();
                     }
@@ -107,7 +108,7 @@ final class MemberApis {
                                 member.answered(response.errorCode(), response.memberId());
                                 return response;
                             });
-                })
+                }))
                 .exceptionally(failure -> new JoinGroupResponseData()
                         .setMemberId(request.memberId())
                         .setErrorCode(refusal(failure).error().code()))
@@ -131,10 +132,10 @@ final class MemberApis {
             return CompletableFuture.completedFuture(
                     new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code()));
         }
-        String group =
-                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
+        KafkaGroupId id = KafkaGroupId.of(request.groupId());
+        String group = request.setGroupId(id.name()).groupId();
         MemberTracker member = track(call, group, request.memberId(), request.groupInstanceId());
-        return asMember(call, group, coordinator -> {
+        return asMember(call, id, coordinator -> {
                     member.grow(sizeOf(request, call));
                     return coordinator
                             .service()
@@ -154,12 +155,12 @@ final class MemberApis {
     }
 
     private CompletableFuture<HeartbeatResponseData> heartbeat(Call call, HeartbeatRequestData request) {
-        String group =
-                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
+        KafkaGroupId id = KafkaGroupId.of(request.groupId());
+        String group = request.setGroupId(id.name()).groupId();
         MemberTracker member = track(call, group, request.memberId(), request.groupInstanceId());
         return asMember(
                         call,
-                        group,
+                        id,
                         coordinator -> coordinator
                                 .service()
                                 .heartbeat(call.context(), request)
@@ -172,13 +173,14 @@ final class MemberApis {
     }
 
     private CompletableFuture<LeaveGroupResponseData> leave(Call call, LeaveGroupRequestData data) {
-        String group = data.setGroupId(GroupRequests.nameOf(data.groupId())).groupId();
+        KafkaGroupId id = KafkaGroupId.of(data.groupId());
+        String group = data.setGroupId(id.name()).groupId();
         LeaveGroupRequestData request = new LeaveGroupRequestData().setGroupId(group);
         request.setMembers(
                 call.version() >= 3
                         ? data.members()
                         : List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId(data.memberId())));
-        return asMember(call, group, coordinator -> coordinator.service().leaveGroup(call.context(), request))
+        return asMember(call, id, coordinator -> coordinator.service().leaveGroup(call.context(), request))
                 .thenApply(response -> {
                     response.members().stream()
                             .filter(each -> each.errorCode() == Errors.NONE.code())
@@ -192,9 +194,12 @@ final class MemberApis {
 
     private CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerHeartbeat(
             Call call, ConsumerGroupHeartbeatRequestData request) {
-        String group =
-                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
-        return asMember(call, group, coordinator -> consumerHeartbeat(call, coordinator, request))
+        KafkaGroupId id = KafkaGroupId.of(request.groupId());
+        request.setGroupId(id.name());
+        Function<Coordinator, CompletableFuture<ConsumerGroupHeartbeatResponseData>> heartbeat =
+                coordinator -> consumerHeartbeat(call, coordinator, request);
+        boolean isJoining = request.memberEpoch() == ConsumerGroupHeartbeatRequest.JOIN_GROUP_MEMBER_EPOCH;
+        return asMember(call, id, isJoining ? requests.claiming(call, id, heartbeat) : heartbeat)
                 .exceptionally(failure -> {
                     ApiError error = refusal(failure);
                     // Java's client would call the code for a group of another kind an unexpected error.

@@ -5,6 +5,7 @@ import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.KafkaGroupSession;
@@ -129,9 +130,9 @@ final class OffsetApis {
     }
 
     private CompletableFuture<OffsetCommitResponseData> commit(Call call, OffsetCommitRequestData request) {
-        String group =
-                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
-        return requests.serve(call, group, KafkaGroupSession::requireMember, coordinator -> {
+        KafkaGroupId id = KafkaGroupId.of(request.groupId());
+        String group = request.setGroupId(id.name()).groupId();
+        return requests.serve(call, id, KafkaGroupSession::requireMember, requests.claiming(call, id, coordinator -> {
                     groups.requireLogGroup(group);
                     requests.broker().groups().requireRoomForOffset(group, "");
                     if (groups.hasOwnMembers(group)) {
@@ -145,7 +146,7 @@ final class OffsetApis {
                                     .commit(group, () -> validateAndStore(call, coordinator, commit))
                                     .thenApply(commit::finish)
                                     .exceptionally(commit::fail);
-                })
+                }))
                 .exceptionally(
                         failure -> OffsetCommitRequest.getErrorResponse(request, Errors.forCode(commitError(failure))));
     }
@@ -181,9 +182,9 @@ final class OffsetApis {
     }
 
     private CompletableFuture<OffsetDeleteResponseData> delete(Call call, OffsetDeleteRequestData request) {
-        String group =
-                request.setGroupId(GroupRequests.nameOf(request.groupId())).groupId();
-        return requests.serve(call, group, KafkaGroupSession::requireDeletable, coordinator -> {
+        KafkaGroupId id = KafkaGroupId.of(request.groupId());
+        String group = request.setGroupId(id.name()).groupId();
+        return requests.serve(call, id, KafkaGroupSession::requireDeletable, coordinator -> {
                     groups.requireLogGroup(group);
                     if (groups.hasOwnMembers(group)) {
                         throw Errors.NON_EMPTY_GROUP.exception();

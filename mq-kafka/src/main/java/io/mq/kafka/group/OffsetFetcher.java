@@ -1,6 +1,7 @@
 package io.mq.kafka.group;
 
 import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.session.KafkaGroupSession;
@@ -63,8 +64,9 @@ final class OffsetFetcher {
     }
 
     private CompletableFuture<OffsetFetchResponseGroup> fetch(Call call, OffsetFetchRequestGroup wanted) {
-        String group = GroupRequests.nameOf(wanted.groupId());
-        return requests.serve(call, group, KafkaGroupSession::requireVisible, coordinator -> {
+        KafkaGroupId id = KafkaGroupId.of(wanted.groupId());
+        String group = id.name();
+        return requests.serve(call, id, KafkaGroupSession::requireVisible, coordinator -> {
                     groups.requireLogGroup(group);
                     return validateMember(call, coordinator, group, wanted)
                             .thenCompose(valid -> coordinator.afterCommits(group))

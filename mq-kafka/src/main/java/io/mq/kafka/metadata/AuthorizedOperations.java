@@ -9,12 +9,18 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** Translates a caller's permissions into Kafka's bit field of ACL operations. */
-final class AuthorizedOperations {
+public final class AuthorizedOperations {
 
     private AuthorizedOperations() {}
 
     static int ofTopic(Session session, String name) {
         return of(session, Kind.TOPIC, name);
+    }
+
+    /** Leaves out the operations on settings, which Kafka clients cannot use for mq's groups. */
+    public static int ofGroup(Session session, String name) {
+        return of(session, Kind.GROUP, name)
+                & (1 << AclOperation.READ.code() | 1 << AclOperation.DESCRIBE.code() | 1 << AclOperation.DELETE.code());
     }
 
     static int ofCluster(Session session) {

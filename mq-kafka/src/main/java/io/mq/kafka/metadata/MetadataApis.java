@@ -234,11 +234,15 @@ public final class MetadataApis {
                     Optional<Node> leader = availability.isStuck(shard) ? Optional.empty() : brokers.leaderOf(shard);
                     each.entry().partitions().add(partition(partition, leader, replicas));
                 }
-                if (request.includeTopicAuthorizedOperations()) {
-                    each.entry()
-                            .setTopicAuthorizedOperations(AuthorizedOperations.ofTopic(call.session(), topic.name()));
-                }
             });
+            // Like Kafka, also answer for a topic that does not exist.
+            boolean isVisible =
+                    each.entry().name() != null && each.entry().errorCode() != Errors.TOPIC_AUTHORIZATION_FAILED.code();
+            if (request.includeTopicAuthorizedOperations() && isVisible) {
+                each.entry()
+                        .setTopicAuthorizedOperations(AuthorizedOperations.ofTopic(
+                                call.session(), each.entry().name()));
+            }
             response.topics().add(each.entry());
         }
         return response;

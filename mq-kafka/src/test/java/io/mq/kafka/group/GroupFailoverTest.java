@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.group.PruneRequest;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.kafka.KafkaOffset;
 import io.mq.kafka.RawClient;
@@ -47,11 +48,13 @@ class GroupFailoverTest {
             Broker any = cluster.leader(0).broker();
             int shard = 1 - any.topics().find("t").orElseThrow().shardOf(0);
             eventually().until(any::distributesCoordinators);
-            String group = Stream.iterate("g", name -> name + "g")
-                    .filter(name -> any.groups().kafka().shardOf(name) == shard)
+            String id = Stream.iterate("team:g", name -> name + "g")
+                    .filter(name ->
+                            any.groups().kafka().shardOf(KafkaGroupId.of(name).name()) == shard)
                     .findFirst()
                     .orElseThrow();
-            ClassicMember member = new ClassicMember(cluster.leader(shard).connect(), group, "t");
+            String group = KafkaGroupId.of(id).name();
+            ClassicMember member = new ClassicMember(cluster.leader(shard).connect(), id, "t");
             eventually()
                     .untilAsserted(() ->
                             member.through(cluster.leader(shard).connect()).join());
@@ -70,6 +73,14 @@ class GroupFailoverTest {
                                     .offsets(group))
                             .map(stored -> KafkaOffset.of(stored).offset())
                             .startsWith(7L));
+            eventually()
+                    .until(() -> cluster.leader(shard)
+                            .broker()
+                            .groups()
+                            .kafka()
+                            .ids()
+                            .idOf(group)
+                            .equals(id));
             eventually()
                     .until(() -> member.through(cluster.leader(shard).connect()).commit(3) == Errors.NONE);
             eventually().untilAsserted(() -> {

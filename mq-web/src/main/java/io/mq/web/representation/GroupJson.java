@@ -259,7 +259,10 @@ public final class GroupJson {
             List<String> compactedTopics,
 
             @Schema(description = "Present if the filter may not mean what was intended")
-            String warning) {
+            String warning,
+
+            @Schema(description = "The id by which Kafka clients know the group; absent if that is its name")
+            String kafkaGroupId) {
 
         /**
          * Combines a group's description with its statistics.
@@ -293,7 +296,8 @@ public final class GroupJson {
                     group.memberCount(),
                     group.pause().map(Pause::of).orElse(null),
                     compacted.isEmpty() ? null : compacted,
-                    HyphenatedNames.warning(group.settings().filter()).orElse(null));
+                    HyphenatedNames.warning(group.settings().filter()).orElse(null),
+                    group.kafkaId().equals(group.group()) ? null : group.kafkaId());
         }
     }
 

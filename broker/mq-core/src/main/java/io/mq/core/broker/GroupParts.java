@@ -140,6 +140,7 @@ record GroupParts(
 
     void startMaintenance(NodeResources node) {
         groups.kafka().retention().startOn(node.threads().maintenance());
+        groups.kafka().ids().startOn(node.threads().maintenance());
         idle.startOn(
                 node.threads().maintenance(),
                 node.config().maintenance().retentionInterval(),

@@ -114,6 +114,7 @@ public enum CommandType {
     APPEND_OCCURRENCES(38, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     TRACK_IDLE_GROUPS(45, FeatureLevels.RELEASE_0_6, Proposer.ANY_NODE),
     ASSIGN_KAFKA_TOPICS(46, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
+    SET_KAFKA_GROUP_ID(49, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     BYPASS_KEYS(103, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     ACCEPT_GAP(47, FeatureLevels.RELEASE_0_6, Proposer.LEADER);
 

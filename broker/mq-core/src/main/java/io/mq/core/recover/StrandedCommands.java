@@ -24,6 +24,7 @@ import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.group.TrackIdleGroupsCommand;
 import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
+import io.mq.core.command.kafka.SetGroupIdCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.log.AcceptGapCommand;
@@ -90,6 +91,7 @@ final class StrandedCommands {
             DeleteGroupCommand.class,
             DeleteFencedGroupCommand.class,
             ElectCoordinatorCommand.class,
+            SetGroupIdCommand.class,
             SeekCommand.class,
             UseMasterKeyCommand.class,
             RaiseLevelCommand.class,

@@ -58,7 +58,8 @@ public final class StateTables {
             AssignedTopics.TABLE,
             ScheduleState.DECLARED,
             ScheduleState.PROGRESS,
-            AppendedOccurrences.TABLE);
+            AppendedOccurrences.TABLE,
+            KafkaGroupState.IDS);
 
     private StateTables() {}
 }

@@ -25,6 +25,7 @@ import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.kafka.SetGroupIdCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.log.AcceptGapCommand;
@@ -201,6 +202,7 @@ public final class CommandSamples {
                         true,
                         TIME);
             case TRACK_IDLE_GROUPS -> new TrackIdleGroupsCommand(1, 2, List.of("g"), List.of("h"));
+            case SET_KAFKA_GROUP_ID -> new SetGroupIdCommand(new CoordinatorEpoch(1, 2), "_3A", Optional.of(":"));
             case ASSIGN_KAFKA_TOPICS -> new AssignTopicsCommand("g", List.of("t"), true);
             case PUT_SCHEDULE -> new PutScheduleCommand(NOW, ScheduleCommandMix.schedule(new ScheduleKey(1, "s"), 2));
             case ENCRYPT_SCHEDULE -> new EncryptScheduleCommand(new ScheduleKey(1, "s"), ScheduleCommandMix.batch());

@@ -4,6 +4,7 @@ import io.mq.batch.Records;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.simulation.model.ModelTopic;
 import io.mq.core.simulation.model.Violation;
@@ -19,7 +20,8 @@ import java.util.Optional;
  * coordinator must change nothing.
  */
 final class KafkaCoordinator {
-    private static final String GROUP = "kafka";
+    private static final KafkaGroupId ID = KafkaGroupId.of("kafka:1");
+    private static final String GROUP = ID.name();
 
     private final World world;
     private final Scenario scenario;
@@ -55,8 +57,28 @@ final class KafkaCoordinator {
                 world.machine.ask(broker -> broker.groups().kafka().records(current.shard()).stream()
                         .map(MembershipRecord::position)
                         .findAny()));
-        setOffset(partition);
+        if (possible.containsKey(partition)) {
+            checkId();
+        }
+        if (scenario.chance(50)) {
+            world.call(
+                    "sweep the Kafka group ids",
+                    broker -> broker.groups().kafka().ids().sweep());
+        }
+        if (world.call(
+                        "claim the Kafka group id",
+                        broker -> broker.groups().kafka().ids().claim(current, ID))
+                .isOk()) {
+            setOffset(partition);
+        }
         writeMembership();
+    }
+
+    private void checkId() {
+        Reply<Boolean> isKept = world.machine.ask(
+                broker -> broker.groups().kafka().offsets(GROUP).isEmpty()
+                        || broker.groups().kafka().ids().idOf(GROUP).equals(ID.text()));
+        Violation.require(!isKept.isOk() || isKept.value(), "a Kafka group has lost its id", ID);
     }
 
     private void elect() {

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
  * @param createdAt when the first member joined; empty for a group that has only offsets
  * @param queues for a queue group, the statistics for each of its topics
  * @param stalls the topics in which the group makes no progress; known only to its coordinator
+ * @param kafkaId the id under which Kafka clients see the group; usually its name
  */
 public record GroupDescription(
         String group,
@@ -33,10 +34,11 @@ public record GroupDescription(
         GroupSettings settings,
         Optional<Instant> createdAt,
         List<QueueStatistics> queues,
-        List<Stall> stalls) {
+        List<Stall> stalls,
+        String kafkaId) {
 
     GroupDescription withStalls(List<Stall> found) {
-        return new GroupDescription(group, members, partitions, problems, settings, createdAt, queues, found);
+        return new GroupDescription(group, members, partitions, problems, settings, createdAt, queues, found, kafkaId);
     }
 
     /** Returns the number of consumers. A consumer of several topics has several entries in {@link #members}. */
@@ -97,7 +99,8 @@ public record GroupDescription(
                 settings,
                 createdAt,
                 queues.stream().filter(each -> seesTopic.test(each.topic())).toList(),
-                stalls.stream().filter(each -> seesTopic.test(each.topic())).toList());
+                stalls.stream().filter(each -> seesTopic.test(each.topic())).toList(),
+                kafkaId);
     }
 
     public GroupDescription withMembers(UnaryOperator<MemberDescription> change) {
@@ -109,7 +112,8 @@ public record GroupDescription(
                 settings,
                 createdAt,
                 queues,
-                stalls);
+                stalls,
+                kafkaId);
     }
 
     public List<String> topics() {

@@ -283,7 +283,8 @@ public final class Groups {
                 settings.withPause(settings.limits().activePause(clock)),
                 record.map(GroupRecord::createdAt),
                 statistics,
-                List.of());
+                List.of(),
+                kafka.ids().idOf(group));
         return withStalls(description);
     }
 

@@ -43,6 +43,7 @@ public final class KafkaGroups {
     private final GroupLimiter limiter;
     private final GroupSequencer sequencer;
     private final KafkaRetention retention;
+    private final KafkaGroupIds ids;
     private final Limits limits;
     private final InstantSource clock;
 
@@ -64,6 +65,7 @@ public final class KafkaGroups {
         this.retention = retention;
         this.limits = limits;
         this.clock = clock;
+        this.ids = new KafkaGroupIds(shards, limiter, sequencer, this::admitEmpty);
     }
 
     /** Returns the shard whose leader coordinates the group. */
@@ -192,6 +194,10 @@ public final class KafkaGroups {
             members().leave(group, id, "");
             throw unusable(group, "has members that are not Kafka clients; stop them first, or use another group");
         }
+    }
+
+    public KafkaGroupIds ids() {
+        return ids;
     }
 
     public KafkaRetention retention() {

@@ -25,6 +25,7 @@ import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.group.TrackIdleGroupsCommand;
 import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
+import io.mq.core.command.kafka.SetGroupIdCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.legacy.LegacyTopicCommands;
@@ -136,6 +137,7 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case DELETE_SETTLED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpack);
             case DELETE_FILTERED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpackWithSkips);
             case TRACK_IDLE_GROUPS -> packed(TrackIdleGroupsCommand.class, TrackIdleGroupsCommand::unpack);
+            case SET_KAFKA_GROUP_ID -> packed(SetGroupIdCommand.class, SetGroupIdCommand::unpack);
             case ASSIGN_KAFKA_TOPICS -> packed(AssignTopicsCommand.class, AssignTopicsCommand::unpack);
             case PUT_SCHEDULE -> packed(PutScheduleCommand.class, PutScheduleCommand::unpack);
             case ENCRYPT_SCHEDULE -> packed(EncryptScheduleCommand.class, EncryptScheduleCommand::unpack);

@@ -7,6 +7,7 @@ import static io.mq.core.state.table.ColumnType.TEXT;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.kafka.SetGroupIdCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.command.kafka.WriteMembershipCommand;
@@ -24,9 +25,11 @@ import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.StoredRow;
 import io.mq.core.state.table.TableChanges;
 import io.mq.core.storage.LogState;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +39,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A shard's part of Kafka's groups: the membership records of its own coordinator, and the latest epoch that it has
- * seen of each shard's coordinator. Committed offsets are stored like those of any other group.
+ * A shard's part of Kafka's groups: the membership records and group ids of its own coordinator, and the latest epoch
+ * that it has seen of each shard's coordinator. Committed offsets are stored like those of any other group.
  *
  * <p>Modified only by the state machine thread; any thread may read.
  */
@@ -51,6 +54,11 @@ public final class KafkaGroupState implements StatePart {
             .readKeyedBy(
                     MembershipRecord::key,
                     row -> new MembershipRecord(row.nextText(), row.nextLong(), ByteBuffer.wrap(row.nextBytes())));
+
+    public static final StateTable<String, String> IDS = StateTable.<String, String>named("kafka_group_id", 16, 20)
+            .key("group_name", TEXT, name -> name)
+            .value("group_id", TEXT, id -> id)
+            .readAs(StoredRow::nextText, StoredRow::nextText);
 
     /** The prefix of the epochs in {@link FeatureLevel#NUMBERS}. The shard's number follows. */
     private static final String EPOCH = "kafka_coordinator/";
@@ -66,6 +74,8 @@ public final class KafkaGroupState implements StatePart {
     private final Map<String, Long> epochs = new ConcurrentHashMap<>();
     private final NavigableMap<String, MembershipRecord> byKey = new ConcurrentSkipListMap<>();
     private final TableChanges<String, MembershipRecord> changes = new TableChanges<>();
+    private final Map<String, String> ids = new ConcurrentHashMap<>();
+    private final TableChanges<String, String> changedIds = new TableChanges<>();
     private final AtomicLong heapBytes = new AtomicLong();
 
     public KafkaGroupState(FeatureLevel numbers, Logs logs, GroupOffsets offsets, Backlogs backlogs) {
@@ -103,8 +113,17 @@ public final class KafkaGroupState implements StatePart {
         return next != null && next.startsWith(prefix);
     }
 
+    /** Returns a read-only view of the stored Kafka ids, by the names of their groups. */
+    public Map<String, String> ids() {
+        return Collections.unmodifiableMap(ids);
+    }
+
     public long heapBytes() {
         return heapBytes.get();
+    }
+
+    private static long heapBytes(String group, String id) {
+        return id == null ? 0 : RECORD_BYTES + group.length() + 2L * id.length();
     }
 
     private static long heapBytes(MembershipRecord record) {
@@ -115,6 +134,7 @@ public final class KafkaGroupState implements StatePart {
     public void addHandlers(CommandHandlers handlers) {
         handlers.on(ElectCoordinatorCommand.class, this::elect)
                 .on(WriteMembershipCommand.class, this::write)
+                .on(SetGroupIdCommand.class, this::setId)
                 .on(SetOffsetsCommand.class, this::setOffsets);
     }
 
@@ -153,6 +173,23 @@ public final class KafkaGroupState implements StatePart {
 
     private void put(MembershipRecord record) {
         heapBytes.addAndGet(heapBytes(record) - heapBytes(byKey.put(record.key(), record)));
+    }
+
+    private boolean setId(SetGroupIdCommand command) {
+        admit(command.coordinator());
+        String group = command.group();
+        if (command.id().isPresent()) {
+            putId(group, command.id().get());
+            changedIds.put(group, command.id().get());
+        } else if (ids.containsKey(group)) {
+            heapBytes.addAndGet(-heapBytes(group, ids.remove(group)));
+            changedIds.remove(group);
+        }
+        return true;
+    }
+
+    private void putId(String group, String id) {
+        heapBytes.addAndGet(heapBytes(group, id) - heapBytes(group, ids.put(group, id)));
     }
 
     private boolean setOffsets(SetOffsetsCommand command) {
@@ -199,6 +236,7 @@ public final class KafkaGroupState implements StatePart {
 
     @Override
     public void load(StateImage image) {
+        image.rows(IDS).forEach(this::putId);
         image.rows(MEMBERSHIP).values().forEach(this::put);
         image.rows(FeatureLevel.NUMBERS).forEach((name, number) -> {
             if (name.startsWith(EPOCH)) {
@@ -209,12 +247,13 @@ public final class KafkaGroupState implements StatePart {
 
     @Override
     public void takeChanges(StateDelta.Builder delta) {
-        delta.add(MEMBERSHIP, changes.take());
+        delta.add(MEMBERSHIP, changes.take()).add(IDS, changedIds.take());
     }
 
     @Override
     public void clear() {
         byKey.clear();
+        ids.clear();
         epochs.clear();
         heapBytes.set(0);
     }

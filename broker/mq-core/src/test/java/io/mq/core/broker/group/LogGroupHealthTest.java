@@ -292,7 +292,8 @@ class LogGroupHealthTest {
                 GroupSettings.DEFAULTS,
                 Optional.empty(),
                 List.of(),
-                List.of());
+                List.of(),
+                "g");
 
         assertThat(fixture.broker().groups().withStalls(rebalancing).stalls())
                 .singleElement()

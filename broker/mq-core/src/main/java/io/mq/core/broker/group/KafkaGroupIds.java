@@ -1,0 +1,161 @@
+package io.mq.core.broker.group;
+
+import io.mq.core.broker.shard.Shard;
+import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.SetGroupIdCommand;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
+import io.mq.core.message.KafkaGroupId;
+import io.mq.core.task.BackgroundTask;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+
+/**
+ * Remembers the Kafka id of each group whose name does not determine it. The coordinator's shard stores the id before
+ * the group gets a member or an offset, and keeps it until the group has neither.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class KafkaGroupIds {
+
+    /** The number of concurrent removals: enough to share fsyncs, and too few to crowd out other commands. */
+    private static final int REMOVALS_MAX = 128;
+
+    private final Shards shards;
+    private final GroupLimiter limiter;
+    private final GroupSequencer sequencer;
+    private final Consumer<String> admission;
+    private final BackgroundTask task;
+
+    /** The groups that a sweep has found gone, and that no client has claimed since. */
+    private final Set<String> abandoned = ConcurrentHashMap.newKeySet();
+
+    /** @param admission charges for a new group, or throws if it does not fit */
+    KafkaGroupIds(Shards shards, GroupLimiter limiter, GroupSequencer sequencer, Consumer<String> admission) {
+        this.shards = shards;
+        this.limiter = limiter;
+        this.sequencer = sequencer;
+        this.admission = admission;
+        this.task = shards.tasks().add("the ids of deleted Kafka groups cannot be removed");
+    }
+
+    /** Returns the id under which Kafka clients see a group. */
+    public String idOf(String group) {
+        return stored(group).orElse(group);
+    }
+
+    private Optional<String> stored(String group) {
+        return Optional.ofNullable(
+                shards.coordinatorShard(group).state().kafkaGroups().ids().get(group));
+    }
+
+    /**
+     * Checks that an id may use the group of its name. The name itself always may, because older releases listed it.
+     *
+     * @throws BrokerException {@link Reason#INVALID_NAME} if the id is too long, or the group has another id
+     */
+    public void requireUsable(KafkaGroupId id) {
+        if (id.text().length() > KafkaGroupId.CHARS_MAX) {
+            throw BrokerException.of(
+                    Reason.INVALID_NAME,
+                    "a group id may have %d characters, found %d; use a shorter group.id"
+                            .formatted(KafkaGroupId.CHARS_MAX, id.text().length()));
+        }
+        if (!id.isName() && hasOtherOwner(id) && mayExist(id.name())) {
+            throw BrokerException.of(
+                    Reason.INVALID_NAME,
+                    "the group id has the name '%s' in mq, which belongs to a group with another id; use another group.id, or delete that group"
+                            .formatted(id.name()));
+        }
+    }
+
+    private boolean hasOtherOwner(KafkaGroupId id) {
+        return stored(id.name()).filter(owner -> !owner.equals(id.text())).isPresent();
+    }
+
+    /** A shard that is installing a snapshot has neither a feature level nor its offsets. */
+    private boolean mayExist(String group) {
+        return shards.state().hasGroup(group)
+                || limiter.mayHaveMembers(group)
+                || !shards.haveLevel(FeatureLevels.RELEASE_0_6);
+    }
+
+    /** Stores the id if necessary. A join or commit must wait for the result. Refuses like {@link #requireUsable}. */
+    public CompletableFuture<Boolean> claim(CoordinatorEpoch coordinator, KafkaGroupId id) {
+        // During an upgrade, the ids that older releases accept work without being stored.
+        if (!id.isAmbiguous()
+                || (!shards.coordinatorShard(id.name()).hasLevel(FeatureLevels.RELEASE_0_6) && id.isOnlyEscaped())) {
+            return CompletableFuture.completedFuture(false);
+        }
+        // A group may only seem deleted, because this node lags in the shard that has its offsets.
+        CompletableFuture<Void> informed =
+                hasOtherOwner(id) && !mayExist(id.name()) ? shards.caughtUp() : CompletableFuture.completedFuture(null);
+        return informed.thenCompose(done -> sequencer.commit(id.name(), () -> store(coordinator, id)));
+    }
+
+    private CompletableFuture<Boolean> store(CoordinatorEpoch coordinator, KafkaGroupId id) {
+        requireUsable(id);
+        abandoned.remove(id.name());
+        boolean exists = mayExist(id.name());
+        // A client that uses the name of an existing group must not take it from the id that the name stands for.
+        if (stored(id.name()).equals(Optional.of(id.text())) || (exists && id.isName())) {
+            return CompletableFuture.completedFuture(false);
+        }
+        if (!shards.state().hasGroup(id.name())) {
+            admission.accept(id.name());
+        }
+        return submit(new SetGroupIdCommand(coordinator, id.name(), Optional.of(id.text())));
+    }
+
+    private CompletableFuture<Boolean> submit(SetGroupIdCommand command) {
+        return shards.coordinatorShard(command.group()).journal().submit(command);
+    }
+
+    public void startOn(ScheduledExecutorService scheduler) {
+        task.repeat(scheduler, Duration.ofMinutes(1), () -> task.start("group ids", this::sweep));
+    }
+
+    /** Removes the ids of groups that two consecutive calls find gone. One call might see a group that is starting. */
+    public CompletableFuture<Void> sweep() {
+        List<String> gone = shards.all().stream()
+                .flatMap(shard -> shard.state().kafkaGroups().ids().keySet().stream())
+                .filter(this::isGone)
+                .sorted()
+                .toList();
+        abandoned.retainAll(Set.copyOf(gone));
+        List<String> due = gone.stream().filter(group -> !abandoned.add(group)).toList();
+        return Chunks.inTurn(
+                due,
+                REMOVALS_MAX,
+                some -> shards.caughtUp()
+                        .thenCompose(done -> CompletableFuture.allOf(some.stream()
+                                .map(group -> sequencer.change(group, () -> remove(group)))
+                                .toArray(CompletableFuture[]::new))));
+    }
+
+    /** Only the coordinator knows the members, and it lists an empty group for as long as it has records of it. */
+    private boolean isGone(String group) {
+        Shard shard = shards.coordinatorShard(group);
+        return !mayExist(group)
+                && !shard.state().kafkaGroups().mayHaveRecordsOf(group)
+                && shard.leadership().isLeading();
+    }
+
+    private CompletableFuture<Boolean> remove(String group) {
+        Shard shard = shards.coordinatorShard(group);
+        // Read the epoch first, so that a coordinator that is elected after the check fences the removal.
+        var coordinator =
+                new CoordinatorEpoch(shard.number(), shard.state().kafkaGroups().epochOf(shard.number()));
+        return abandoned.remove(group) && isGone(group)
+                ? submit(new SetGroupIdCommand(coordinator, group, Optional.empty()))
+                : CompletableFuture.completedFuture(false);
+    }
+}

@@ -1,0 +1,57 @@
+package io.mq.core.message;
+
+import io.mq.batch.NameEscapes;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/**
+ * The id by which a Kafka client knows a group. The mapping to names must never change, because offsets and access
+ * rules are stored by name.
+ *
+ * @param text the id, which may contain any character
+ * @param name the group's name in mq
+ */
+public record KafkaGroupId(String text, String name) {
+
+    public static final int CHARS_MAX = 1024;
+
+    private static final int HASH_BYTES = 16;
+    private static final Pattern ESCAPE = Pattern.compile("_[0-9A-F]{2}");
+
+    /** A name that would be too long keeps its start, so that prefix rules apply, and ends with a hash of the id. */
+    public static KafkaGroupId of(String text) {
+        String escaped =
+                text.equals(".") || text.equals("..") ? NameEscapes.escape(text, "") : NameEscapes.ofDestination(text);
+        if (escaped.length() <= Names.CHARS_MAX) {
+            return new KafkaGroupId(text, escaped);
+        }
+        String suffix = "_" + hash(text);
+        return new KafkaGroupId(text, escaped.substring(0, Names.CHARS_MAX - suffix.length()) + suffix);
+    }
+
+    private static String hash(String text) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().withUpperCase().formatHex(digest, 0, HASH_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JVM has SHA-256", e);
+        }
+    }
+
+    public boolean isName() {
+        return text.equals(name);
+    }
+
+    /** Returns whether releases before 0.6 accept the id. */
+    public boolean isOnlyEscaped() {
+        return NameEscapes.ofDestination(text).equals(name);
+    }
+
+    /** Returns whether another id may have the same name. */
+    public boolean isAmbiguous() {
+        return ESCAPE.matcher(name).find();
+    }
+}
