@@ -3,7 +3,7 @@ import { api, path, withQuery } from '../../api/client.js';
 import { go, link } from '../../frame/router.js';
 import { Confirmation, FormDialog, Opener } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
-import { plural, time } from '../../ui/format.js';
+import { plural, time, visible } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Card } from '../../ui/parts.js';
 import { SettingsCard } from '../../ui/settings.js';
@@ -87,6 +87,7 @@ export const Settings = ({ name, group, may }) => html`
   <${Card}>
     <div class="bar">
       <span class="muted">Created ${time(group.createdAt)}</span>
+      ${group.kafkaGroupId && html`<span class="muted">Kafka group id: ${visible(group.kafkaGroupId)}</span>`}
       ${may('group', 'delete') && html`
         <${Opener} class="toned critical" dialog=${Delete} with=${{ name, group }}>Delete group<//>`}
     </div>
