@@ -14,6 +14,7 @@ import io.mq.core.message.Claim;
 import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.GroupChange;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.KafkaTopicConfig;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -24,6 +25,7 @@ import io.mq.core.simulation.model.ModelTopic;
 import io.mq.core.simulation.model.TopicRules;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -57,8 +59,13 @@ final class Administrator {
         TopicConfig config = change(scenario.defaultRules, rules)
                 .withOptional(
                         TopicSetting.DEDUPLICATION_WINDOW,
-                        Optional.of(scenario.deduplicationWindow)
-                                .filter(window -> scenario.has(Feature.DEDUPLICATION)));
+                        Optional.of(scenario.deduplicationWindow).filter(window -> scenario.has(Feature.DEDUPLICATION)))
+                .withOptional(
+                        TopicSetting.KAFKA_CONFIG,
+                        KafkaTopicConfig.fromRequest(
+                                scenario.compressesTopics && world.topics.size() == 1
+                                        ? Map.of("compression.type", "zstd")
+                                        : Map.of()));
         Topic created = world.insist(
                         "create " + name + " " + describe(rules),
                         broker -> broker.topics().create(name, partitions, config))

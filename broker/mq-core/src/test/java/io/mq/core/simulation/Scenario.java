@@ -35,6 +35,7 @@ final class Scenario {
 
     final SplittableRandom random;
     final int shards;
+    final boolean compressesTopics;
     final long freeBytesMin;
     final TopicRules defaultRules;
     final Duration producerExpiration;
@@ -45,6 +46,7 @@ final class Scenario {
 
     Scenario(long seed) {
         random = new SplittableRandom(seed).split();
+        compressesTopics = seed % 5 == 1;
         Arrays.stream(Feature.values())
                 .filter(feature -> chance(feature.percent))
                 .forEach(features::add);
