@@ -12,6 +12,8 @@ import io.mq.core.access.AccessToken;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Quota;
 import io.mq.core.access.QuotaLimit;
+import io.mq.core.access.ScramVerifier;
+import io.mq.core.access.Secret;
 import io.mq.core.access.Subject;
 import io.mq.core.access.TopicCreator;
 import io.mq.core.access.User;
@@ -538,7 +540,8 @@ final class LargestCommands {
     private void addAccess() {
         int rolesMax = ModifiedUtf8.BYTES_MAX / (3 * SUBJECT_CHARS_MAX + 1);
         Set<String> roles = Stream.generate(this::subject).limit(rolesMax).collect(Collectors.toSet());
-        User user = new User(subject(), Optional.of("h".repeat(60)), roles, "");
+        User user = new User(
+                subject(), Optional.of("h".repeat(60)), Optional.of(new ScramVerifier("s".repeat(300))), roles, "");
         Permission permission = Permission.parse("publish topic:" + name());
         List<Permission> limits =
                 Collections.nCopies(20_000 / (permission.toString().length() + 1), permission);
@@ -550,6 +553,7 @@ final class LargestCommands {
                         new AccessRule(true, Subject.role(subject()), permission).toEntry(),
                         new Quota(Subject.role(subject()), Map.of(QuotaLimit.TOPICS, Long.MAX_VALUE)).toEntry(),
                         new TopicCreator(name(), user.name()).toEntry(),
+                        new Secret("secret", "s".repeat(60)).toEntry(),
                         deleted)
                 .forEach(entry -> add(new PutAccessEntryCommand(entry, PutAccessEntryCommand.Expected.ANYTHING)));
         add(new DeleteAccessEntryCommand(deleted.key()));
