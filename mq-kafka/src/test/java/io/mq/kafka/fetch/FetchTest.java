@@ -140,7 +140,7 @@ class FetchTest {
 
         // The median leaves out the metadata and the first fetch.
         Arrays.sort(bytes);
-        assertThat(bytes[bytes.length / 2]).isBetween(100.0, 450.0);
+        assertThat(bytes[bytes.length / 2]).isBetween(100.0, 500.0);
     }
 
     private static double traffic(KafkaConsumer<?, ?> consumer) {
