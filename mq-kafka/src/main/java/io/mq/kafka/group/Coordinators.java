@@ -156,6 +156,7 @@ final class Coordinators implements AutoCloseable {
                             topics.update(groups.topics(), services());
                             Coordinator coordinator = new Coordinator(epoch, config(), groups, writer);
                             running.put(shard, coordinator);
+                            fencePredecessors(coordinator);
                             topics.introduce(coordinator.service());
                             LOG.log(Level.INFO, "Coordinating the Kafka groups of shard {0}", shard);
                             return coordinator
@@ -166,6 +167,20 @@ final class Coordinators implements AutoCloseable {
                                     .thenApply(adopted -> coordinator);
                         },
                         maintenance);
+    }
+
+    /**
+     * Keeps late commits from undoing a seek or a deletion, which no OffsetFetch precedes. The start does not wait for
+     * this, or one unavailable shard would stop all groups.
+     */
+    private void fencePredecessors(Coordinator coordinator) {
+        if (isCurrent(coordinator)) {
+            var unused = groups.fence(coordinator.epoch()).exceptionally(failure -> {
+                var unusedRetry = maintenance.schedule(
+                        () -> fencePredecessors(coordinator), TICK.toMillis(), TimeUnit.MILLISECONDS);
+                return null;
+            });
+        }
     }
 
     private List<GroupCoordinator> services() {

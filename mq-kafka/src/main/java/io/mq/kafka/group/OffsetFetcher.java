@@ -1,6 +1,7 @@
 package io.mq.kafka.group;
 
 import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
@@ -70,7 +71,7 @@ final class OffsetFetcher {
                     groups.requireLogGroup(group);
                     return validateMember(call, coordinator, group, wanted)
                             .thenCompose(valid -> coordinator.afterCommits(group))
-                            .thenCompose(stored -> catchUp(wanted.topics()))
+                            .thenCompose(stored -> catchUp(coordinator.epoch(), wanted.topics()))
                             .thenApplyAsync(done -> read(call, group, wanted.topics()), call.worker());
                 })
                 .thenApply(topics -> new OffsetFetchResponseGroup()
@@ -98,9 +99,9 @@ final class OffsetFetcher {
     }
 
     /** Waits only for the shards of the wanted partitions, so that the outage of one shard stops no other consumers. */
-    private CompletableFuture<Void> catchUp(List<OffsetFetchRequestTopics> wanted) {
+    private CompletableFuture<Void> catchUp(CoordinatorEpoch epoch, List<OffsetFetchRequestTopics> wanted) {
         if (wanted == null) {
-            return requests.broker().caughtUp();
+            return catchUpWithAll(epoch);
         }
         List<PartitionId> partitions = new ArrayList<>();
         for (OffsetFetchRequestTopics each : wanted) {
@@ -108,12 +109,16 @@ final class OffsetFetcher {
             for (int partition : each.partitionIndexes()) {
                 if (topic.isEmpty() || partition < 0 || partition >= topic.get().partitions()) {
                     // This node may not have heard of the partition yet.
-                    return requests.broker().caughtUp();
+                    return catchUpWithAll(epoch);
                 }
                 partitions.add(topic.get().partition(partition));
             }
         }
-        return groups.caughtUp(partitions);
+        return groups.fenceAndCatchUp(epoch, partitions);
+    }
+
+    private CompletableFuture<Void> catchUpWithAll(CoordinatorEpoch epoch) {
+        return groups.fence(epoch).thenCompose(fenced -> requests.broker().caughtUp());
     }
 
     /** @param wanted null for all offsets of the group */

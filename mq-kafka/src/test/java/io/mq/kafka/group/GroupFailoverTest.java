@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.broker.group.PruneRequest;
+import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
 import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.state.kafka.KafkaOffset;
@@ -18,6 +23,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +40,26 @@ class GroupFailoverTest {
     private static ConditionFactory eventually() {
         return await().atMost(TestKafka.TIMEOUT)
                 .ignoreExceptionsMatching(clusterChange().or(RawClient.DISCONNECTED));
+    }
+
+    /** The commit stands for one that the stopped coordinator had validated, and that reaches its shard late. */
+    private void fetchAndThenCommitAsFirstCoordinator(String id, int shard) throws IOException {
+        Member leader = cluster.leader(shard);
+        OffsetFetchRequestTopic topic =
+                new OffsetFetchRequestTopic().setName("t").setPartitionIndexes(List.of(0));
+        OffsetFetchResponseData fetched = leader.connect()
+                .call(new OffsetFetchRequestData().setGroupId(id).setTopics(List.of(topic)), 7);
+        assertThat(fetched.errorCode()).isZero();
+        assertThat(fetched.topics().get(0).partitions().get(0).committedOffset())
+                .isEqualTo(7);
+
+        KafkaGroups groups = leader.broker().groups().kafka();
+        String group = KafkaGroupId.of(id).name();
+        Offset late = new Offset(groups.requireTopic("t").partition(0), 9, "");
+        assertThat(groups.setOffsets(new CoordinatorEpoch(shard, 1), group, List.of(late), true)
+                        .join()
+                        .values())
+                .anyMatch(failure -> Failures.hasReason(failure, Reason.COMMIT_FENCED));
     }
 
     @Test
@@ -73,6 +101,7 @@ class GroupFailoverTest {
                                     .offsets(group))
                             .map(stored -> KafkaOffset.of(stored).offset())
                             .startsWith(7L));
+            eventually().untilAsserted(() -> fetchAndThenCommitAsFirstCoordinator(id, shard));
             eventually()
                     .until(() -> cluster.leader(shard)
                             .broker()

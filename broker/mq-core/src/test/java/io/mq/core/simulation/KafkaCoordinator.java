@@ -45,6 +45,9 @@ final class KafkaCoordinator {
             return;
         }
         PartitionId partition = new PartitionId(topic.id(), scenario.random.nextInt(topic.partitions()));
+        if (deposed != null && scenario.chance(50)) {
+            commitAfterTheSuccessorHasFetched(partition);
+        }
         check(
                 partition,
                 world.machine.ask(broker -> broker.groups()
@@ -92,6 +95,24 @@ final class KafkaCoordinator {
                     deposed = current;
                     current = elected;
                 });
+    }
+
+    private void commitAfterTheSuccessorHasFetched(PartitionId partition) {
+        Reply<?> fetched = world.call(
+                "fetch the Kafka offset of " + partition,
+                broker -> broker.groups()
+                        .kafka()
+                        .fenceAndCatchUp(current, List.of(partition))
+                        .thenApply(done -> true));
+        if (fetched.isOk()) {
+            var late = world.call(
+                    "commit as a deposed Kafka coordinator",
+                    broker -> broker.groups()
+                            .kafka()
+                            .setOffsets(deposed, GROUP, List.of(new Offset(partition, 20, "")), true));
+            Violation.require(
+                    !late.isOk() || !late.value().isEmpty(), "a deposed Kafka coordinator has committed", deposed);
+        }
     }
 
     private void check(Object key, Reply<Optional<Long>> stored) {

@@ -245,9 +245,28 @@ public final class KafkaGroups {
         return shards.state().offsets(group).toList();
     }
 
-    /** Returns a future that completes when this node knows the latest offsets of the partitions. */
-    public CompletableFuture<Void> caughtUp(Collection<PartitionId> partitions) {
-        return shards.caughtUp(partitions.stream().map(this::shardOf).distinct().toList());
+    /**
+     * Returns a future that completes when no earlier coordinator can change the offsets of the partitions any longer,
+     * and this node knows the latest ones. An election reaches only the coordinator's own shard.
+     */
+    public CompletableFuture<Void> fenceAndCatchUp(CoordinatorEpoch coordinator, Collection<PartitionId> partitions) {
+        List<Shard> some = partitions.stream().map(this::shardOf).distinct().toList();
+        return fence(coordinator, some).thenCompose(fenced -> shards.caughtUp(some));
+    }
+
+    /** Makes all shards refuse the commands of earlier coordinators. */
+    public CompletableFuture<Void> fence(CoordinatorEpoch coordinator) {
+        return fence(coordinator, shards.all());
+    }
+
+    private CompletableFuture<Void> fence(CoordinatorEpoch coordinator, List<Shard> some) {
+        WriteMembershipCommand onlyTheEpoch = new WriteMembershipCommand(coordinator, List.of());
+        return CompletableFuture.allOf(some.stream()
+                .filter(shard -> shard.state().kafkaGroups().epochOf(coordinator.shard()) != coordinator.epoch())
+                .map(shard -> Attempts.of(
+                        () -> shard.journal().submit(onlyTheEpoch),
+                        failure -> !Failures.hasReason(failure, Reason.COMMIT_FENCED)))
+                .toArray(CompletableFuture[]::new));
     }
 
     /**
