@@ -121,8 +121,6 @@ class GroupIdsTest {
                         1);
         assertThat(joined.errorCode()).isZero();
         kafka.restart();
-        kafka.broker().groups().kafka().ids().sweep().join();
-        kafka.broker().groups().kafka().ids().sweep().join();
 
         assertThat(listed()).containsExactlyInAnyOrder("я".repeat(255), "new:protocol");
         assertThat(member.through(kafka.connect()).heartbeat()).isEqualTo(Errors.NONE);

@@ -217,6 +217,7 @@ public record GroupCommand(CliInvocation call) {
                 report -> report.fields(
                                 GroupHealth.withShownState(group),
                                 "group",
+                                "kafkaGroupId",
                                 "state",
                                 "lag",
                                 "lagSeconds",

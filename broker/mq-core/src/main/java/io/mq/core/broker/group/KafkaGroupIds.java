@@ -10,7 +10,9 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.KafkaGroupId;
 import io.mq.core.task.BackgroundTask;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,21 +31,31 @@ public final class KafkaGroupIds {
     /** The number of concurrent removals: enough to share fsyncs, and too few to crowd out other commands. */
     private static final int REMOVALS_MAX = 128;
 
+    /** How long an id waits for the member or offset that follows a claim. */
+    private static final long GRACE_MILLIS = 30_000;
+
     private final Shards shards;
     private final GroupLimiter limiter;
     private final GroupSequencer sequencer;
     private final Consumer<String> admission;
+    private final InstantSource clock;
     private final BackgroundTask task;
 
-    /** The groups that a sweep has found gone, and that no client has claimed since. */
-    private final Set<String> abandoned = ConcurrentHashMap.newKeySet();
+    /** When a sweep first found each group gone, unless a client has claimed it since. */
+    private final Map<String, Long> goneSinceMillis = new ConcurrentHashMap<>();
 
     /** @param admission charges for a new group, or throws if it does not fit */
-    KafkaGroupIds(Shards shards, GroupLimiter limiter, GroupSequencer sequencer, Consumer<String> admission) {
+    KafkaGroupIds(
+            Shards shards,
+            GroupLimiter limiter,
+            GroupSequencer sequencer,
+            Consumer<String> admission,
+            InstantSource clock) {
         this.shards = shards;
         this.limiter = limiter;
         this.sequencer = sequencer;
         this.admission = admission;
+        this.clock = clock;
         this.task = shards.tasks().add("the ids of deleted Kafka groups cannot be removed");
     }
 
@@ -103,7 +115,7 @@ public final class KafkaGroupIds {
 
     private CompletableFuture<Boolean> store(CoordinatorEpoch coordinator, KafkaGroupId id) {
         requireUsable(id);
-        abandoned.remove(id.name());
+        goneSinceMillis.remove(id.name());
         boolean exists = mayExist(id.name());
         // A client that uses the name of an existing group must not take it from the id that the name stands for.
         if (stored(id.name()).equals(Optional.of(id.text())) || (exists && id.isName())) {
@@ -123,22 +135,28 @@ public final class KafkaGroupIds {
         task.repeat(scheduler, Duration.ofMinutes(1), () -> task.start("group ids", this::sweep));
     }
 
-    /** Removes the ids of groups that two consecutive calls find gone. One call might see a group that is starting. */
+    /** Removes the ids of groups that have been gone since an earlier call. */
     public CompletableFuture<Void> sweep() {
         List<String> gone = shards.all().stream()
                 .flatMap(shard -> shard.state().kafkaGroups().ids().keySet().stream())
                 .filter(this::isGone)
                 .sorted()
                 .toList();
-        abandoned.retainAll(Set.copyOf(gone));
-        List<String> due = gone.stream().filter(group -> !abandoned.add(group)).toList();
+        goneSinceMillis.keySet().retainAll(Set.copyOf(gone));
+        gone.forEach(group -> goneSinceMillis.merge(group, clock.millis(), Math::min));
+        List<String> due = gone.stream().filter(this::isDue).toList();
+        // The barriers make a slow first commit visible before the group is checked again.
         return Chunks.inTurn(
                 due,
                 REMOVALS_MAX,
-                some -> shards.caughtUp()
+                some -> shards.passBarriers()
                         .thenCompose(done -> CompletableFuture.allOf(some.stream()
                                 .map(group -> sequencer.change(group, () -> remove(group)))
                                 .toArray(CompletableFuture[]::new))));
+    }
+
+    private boolean isDue(String group) {
+        return goneSinceMillis.getOrDefault(group, Long.MAX_VALUE) <= clock.millis() - GRACE_MILLIS;
     }
 
     /** Only the coordinator knows the members, and it lists an empty group for as long as it has records of it. */
@@ -154,7 +172,7 @@ public final class KafkaGroupIds {
         // Read the epoch first, so that a coordinator that is elected after the check fences the removal.
         var coordinator =
                 new CoordinatorEpoch(shard.number(), shard.state().kafkaGroups().epochOf(shard.number()));
-        return abandoned.remove(group) && isGone(group)
+        return isDue(group) && isGone(group)
                 ? submit(new SetGroupIdCommand(coordinator, group, Optional.empty()))
                 : CompletableFuture.completedFuture(false);
     }

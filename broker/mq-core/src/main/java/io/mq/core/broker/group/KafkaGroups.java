@@ -65,7 +65,7 @@ public final class KafkaGroups {
         this.retention = retention;
         this.limits = limits;
         this.clock = clock;
-        this.ids = new KafkaGroupIds(shards, limiter, sequencer, this::admitEmpty);
+        this.ids = new KafkaGroupIds(shards, limiter, sequencer, this::admitEmpty, clock);
     }
 
     /** Returns the shard whose leader coordinates the group. */

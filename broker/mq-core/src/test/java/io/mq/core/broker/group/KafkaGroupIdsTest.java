@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.kafka.CoordinatorEpoch;
+import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.KafkaGroupId;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +48,7 @@ class KafkaGroupIdsTest {
 
     private String idAfterSweeps(int count) {
         for (int i = 0; i < count; i++) {
+            fixture.passTime(Duration.ofMinutes(i));
             ids().sweep().join();
         }
         return ids().idOf(ID.name());
@@ -67,8 +72,18 @@ class KafkaGroupIdsTest {
         CoordinatorEpoch coordinator = elect();
         ids().claim(coordinator, ID).join();
         assertThat(idAfterSweeps(1)).isEqualTo(ID.text());
+        fixture.passTime(Duration.ofMinutes(1));
         ids().claim(coordinator, ID).join();
         assertThat(idAfterSweeps(1)).isEqualTo(ID.text());
+    }
+
+    @Test
+    void storedMembershipKeepsTheId() {
+        CoordinatorEpoch coordinator = elect();
+        ids().claim(coordinator, ID).join();
+        var record = new MembershipRecord(MembershipRecord.keyPrefix(ID.name()), 0, ByteBuffer.allocate(1));
+        fixture.broker().groups().kafka().write(coordinator, List.of(record)).join();
+        assertThat(idAfterSweeps(2)).isEqualTo(ID.text());
     }
 
     @Test
