@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.mq.batch.RecordBatch;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.Permission;
-import io.mq.core.access.ScramVerifier;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.backup.SnapshotJob;
@@ -52,8 +51,7 @@ final class SampleSnapshot {
     /** The time between the first message and the snapshot. */
     private static final Duration AGE = Duration.ofHours(2);
 
-    private static final User ALICE =
-            new User("alice", Optional.of("hash"), Optional.of(new ScramVerifier("keys")), Set.of("viewer"), "");
+    private static final User ALICE = new User("alice", Optional.of("hash"), Set.of("viewer"), "");
     private static final AccessRule RULE =
             new AccessRule(true, Subject.user("alice"), Permission.parse("publish topic:orders"));
     private static final List<String> HISTORY = List.of("a".repeat(65_000), "b".repeat(1000), "c");
