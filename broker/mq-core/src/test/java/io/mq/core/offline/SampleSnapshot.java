@@ -8,6 +8,8 @@ import static org.awaitility.Awaitility.await;
 import io.mq.batch.RecordBatch;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.Permission;
+import io.mq.core.access.ScramVerifier;
+import io.mq.core.access.Secret;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.backup.SnapshotJob;
@@ -51,6 +53,12 @@ final class SampleSnapshot {
     /** The time between the first message and the snapshot. */
     private static final Duration AGE = Duration.ofHours(2);
 
+    /** Not in the recorded store, like {@link #SECRET}. */
+    static final User SCRAM_USER =
+            new User("bob", Optional.of("hash"), Optional.of(new ScramVerifier("keys")), Set.of(), "");
+
+    static final Secret SECRET = new Secret("name", "value");
+
     private static final User ALICE = new User("alice", Optional.of("hash"), Set.of("viewer"), "");
     private static final AccessRule RULE =
             new AccessRule(true, Subject.user("alice"), Permission.parse("publish topic:orders"));
@@ -72,6 +80,8 @@ final class SampleSnapshot {
                 node(data, new NioDisk()).set("mq.store.url", "file:" + store).set("mq.checkpoint.interval", "100ms")) {
             Broker broker = node.start();
             broker.accessEntries().put(ALICE.toEntry(), Expected.NOTHING).join();
+            broker.accessEntries().put(SCRAM_USER.toEntry(), Expected.NOTHING).join();
+            broker.accessEntries().put(SECRET.toEntry(), Expected.NOTHING).join();
             broker.accessEntries().put(RULE.toEntry(), Expected.NOTHING).join();
             broker.topics().create("orders", 2, retaining(RETENTION)).join();
             broker.batchPublisher()

@@ -216,6 +216,9 @@ class SnapshotRestoreTest {
         restore("");
 
         SampleSnapshot.assertRestored(node);
+        var policy = node.broker().accessEntries().policy();
+        assertThat(policy.users()).contains(SampleSnapshot.SCRAM_USER);
+        assertThat(policy.secret(SampleSnapshot.SECRET.name())).contains(SampleSnapshot.SECRET);
     }
 
     @Test
