@@ -3,6 +3,7 @@ package io.mq.kafka.admin;
 import io.mq.kafka.record.RecordSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
@@ -38,10 +39,28 @@ final class ConfigDefinitions {
             .distinct()
             .toList();
 
+    /** The settings that Confluent's and Redpanda's brokers add. Their values are not validated. */
+    private static final Pattern OF_VENDOR = Pattern.compile(
+            "(confluent|redpanda|(initial[.])?retention[.]local[.]target)[.][\\w.-]+|write[.]caching|flush[.]bytes");
+
     private ConfigDefinitions() {}
 
-    /** @throws InvalidConfigurationException if Kafka has no such setting */
+    static boolean isOfVendor(String name) {
+        return OF_VENDOR.matcher(name).matches();
+    }
+
+    static boolean isKnown(String name) {
+        return NAMES.contains(name) || isOfVendor(name);
+    }
+
+    /** @throws InvalidConfigurationException if the name is unknown */
     static ConfigKey of(String name) {
+        if (isOfVendor(name)) {
+            return new ConfigDef()
+                    .define(name, ConfigDef.Type.STRING, Importance.LOW, "")
+                    .configKeys()
+                    .get(name);
+        }
         if (!NAMES.contains(name)) {
             throw new InvalidConfigurationException("Unknown topic config name: " + name);
         }

@@ -9,6 +9,7 @@ import io.mq.core.message.KafkaTopicConfig;
 import io.mq.core.message.Names;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
+import io.mq.kafka.api.ClientText;
 import io.mq.kafka.record.RecordSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -165,8 +167,8 @@ final class TopicConfigs {
         Map<String, String> values = new TreeMap<>(stored(own));
         // mq's own APIs can store any name.
         values.keySet()
-                .removeIf(name ->
-                        MAPPED.containsKey(name) ? !name.equals(BYTES_MAX) : !ConfigDefinitions.NAMES.contains(name));
+                .removeIf(
+                        name -> MAPPED.containsKey(name) ? !name.equals(BYTES_MAX) : !ConfigDefinitions.isKnown(name));
         MAPPED.forEach((name, mapping) -> {
             if (own.get(mapping.setting()).isPresent()) {
                 values.put(name, mapping.text(own));
@@ -187,6 +189,11 @@ final class TopicConfigs {
         replaceUnavailablePolicy(topic, values).ifPresent(warnings::add);
         if (values.getOrDefault(TIERED, false).equals(true)) {
             warnings.add(TIERED + " has no effect; to tier the topic, use 'mq topic alter --local-retention'");
+        }
+        String ofVendors =
+                values.keySet().stream().filter(ConfigDefinitions::isOfVendor).collect(Collectors.joining(", "));
+        if (!ofVendors.isEmpty()) {
+            warnings.add("other vendors' settings have no effect: " + ClientText.printable(ofVendors));
         }
         TopicConfig change = TopicConfig.DEFAULTS;
         SortedMap<String, String> stored = new TreeMap<>();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The topic settings that MirrorMaker can bring from a Kafka cluster. */
 class MirroredSettingsTest {
@@ -150,11 +151,28 @@ class MirroredSettingsTest {
         assertThat(warningsAbout(topic)).singleElement().asString().contains("cleanup.policy");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"confluent.value.schema.validation", "redpanda.remote.write", "write.caching"})
+    void vendorsSettingIsKeptWithAWarning(String name) throws Exception {
+        Map<String, String> settings = Map.of(name, "true", "cleanup.policy", "compact");
+        String topic = "with-" + name;
+
+        create(topic, settings);
+        alter(topic, OpType.SET, name, "true");
+
+        assertThat(ownSettings(topic)).isEqualTo(settings);
+        assertThat(warningsAbout(topic)).singleElement().asString().contains("no effect: " + name);
+
+        alter(topic, OpType.DELETE, name, null);
+
+        assertThat(ownSettings(topic)).containsOnlyKeys("cleanup.policy");
+    }
+
     @Test
     void refusedCreationIsLogged() {
-        assertThatThrownBy(() -> create("foreign", Map.of("vendor.setting", "1")))
+        assertThatThrownBy(() -> create("mistyped", Map.of("retention.millis", "1")))
                 .hasCauseInstanceOf(InvalidConfigurationException.class);
 
-        assertThat(warningsAbout("foreign")).singleElement().asString().contains("vendor.setting");
+        assertThat(warningsAbout("mistyped")).singleElement().asString().contains("retention.millis");
     }
 }
