@@ -421,7 +421,6 @@ public final class RecordBatch {
                 compression().decompress(region(), uncompressedSize()), baseOffset(), count(), isSparse());
     }
 
-    /** Returns the bytes after the header, which may be compressed. */
     /**
      * Returns a compressed copy of a valid batch that has no offset yet. Returns this batch if it is already compressed,
      * or if the copy would not be smaller.
@@ -442,6 +441,7 @@ public final class RecordBatch {
         return copy;
     }
 
+    /** Returns the bytes after the header, which may be compressed. */
     private ByteBuffer region() {
         return bytes.slice(HEADER_BYTES, bytes.limit() - HEADER_BYTES);
     }

@@ -51,7 +51,7 @@ public final class InboundConverter {
         RecordSettings settings = RecordSettings.of(topic);
         this.topic = topic;
         Compression sent = KafkaTopicConfig.storedCodec(batch.codec().name).orElseThrow();
-        // The broker compresses an uncompressed batch later, as it does for any producer.
+        // The broker compresses an uncompressed batch later, so that the quota counts it as sent.
         this.codec = sent == Compression.NONE
                 ? sent
                 : settings.config().compression().orElse(sent);

@@ -104,15 +104,24 @@ class CompressedTopicsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
-    void topicsCodecCompressesWhatAnyProducerSends(String codec) {
+    void topicsCodecCompressesWhatKafkaProducersSend(String codec) {
         String topic = topic(kafka, setting("compression.type", codec));
 
         produce(client, topic, batch(TEXT));
         send(topic, "lz4", TEXT.getBytes(UTF_8));
-        publish(topic, false);
 
         assertThat(storedBytes(topic)).isLessThan(LIMIT / 10);
-        assertThat(values(kafka, topic)).containsExactly(TEXT, TEXT, TEXT);
+        assertThat(values(kafka, topic)).containsExactly(TEXT, TEXT);
+    }
+
+    /** A program on mq's own APIs that never compresses needs no codec to read its batches. */
+    @Test
+    void topicsCodecLeavesOtherProducersBatchesAsSent() {
+        String topic = topic(kafka, setting("compression.type", "zstd"));
+
+        publish(topic, false);
+
+        assertThat(storedBytes(topic)).isGreaterThan(TEXT.length());
     }
 
     @Test

@@ -13,7 +13,6 @@ final class RestoredSettings {
     private static final String RETENTION_BYTES = "retentionBytes";
     private static final String DELETE_SETTLED = "deleteSettled";
     private static final String MESSAGE_BYTES_MAX = "messageBytesMax";
-    private static final String KAFKA_CONFIG = "kafkaConfig";
     private static final String FOREVER = "forever";
 
     /** The time that the oldest restored message must have left, so that the user can read it or change the topic. */
@@ -33,10 +32,9 @@ final class RestoredSettings {
         this.notes = notes;
     }
 
-    /** Returns the settings that suspend the node's default retention, and Kafka's, which can compress the messages. */
+    /** Returns the settings that suspend the node's default retention, if it has any. */
     Json whileRestoring() {
         return Json.empty()
-                .with(KAFKA_CONFIG, saved.has(KAFKA_CONFIG) ? saved.object(KAFKA_CONFIG) : null)
                 .with(RETENTION, defaults.find(RETENTION).orElse(FOREVER).equals(FOREVER) ? null : FOREVER)
                 .with(RETENTION_BYTES, defaults.number(RETENTION_BYTES) == 0 ? null : 0);
     }

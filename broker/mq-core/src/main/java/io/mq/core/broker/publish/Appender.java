@@ -1,6 +1,5 @@
 package io.mq.core.broker.publish;
 
-import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.metrics.BrokerListener;
@@ -25,13 +24,11 @@ import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
-import io.mq.core.message.KafkaTopicConfig;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.message.Topic;
-import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.context.StateMemory;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,14 +38,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Timestamps, compresses and encrypts published batches and submits them to the journal. Every publish goes through this class.
+ * Timestamps and encrypts published batches and submits them to the journal. Every publish goes through this class.
  *
  * <p>Thread-safe and non-blocking.
  */
 public final class Appender {
-
-    /** Smaller batches hardly shrink, so compressing them would only cost CPU time. */
-    private static final int COMPRESSED_BYTES_MIN = 128;
 
     private final Shards shards;
     private final StateMemory queueMemory;
@@ -251,8 +245,8 @@ public final class Appender {
     }
 
     /**
-     * Prepares a batch for storage: sets its append time, compresses and encrypts it if required, and counts its size
-     * against the free disk space.
+     * Prepares a batch for storage: sets its append time, encrypts it if required, and counts its size against the free
+     * disk space.
      */
     public RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch) {
         return storable(topic, log, batch, clock.millis());
@@ -279,16 +273,8 @@ public final class Appender {
             batch.omitBounds();
         }
         batch.stampAppendTime(nowMillis);
-        RecordBatch stored = encryptor.encrypt(shards.of(topic, log.main().partition()), log, compressed(topic, batch));
+        RecordBatch stored = encryptor.encrypt(shards.of(topic, log.main().partition()), log, batch);
         diskSpace.recordWrite(stored.sizeInBytes());
         return stored;
-    }
-
-    private static RecordBatch compressed(Topic topic, RecordBatch batch) {
-        Compression codec = topic.config()
-                .get(TopicSetting.KAFKA_CONFIG)
-                .flatMap(KafkaTopicConfig::compression)
-                .orElse(Compression.NONE);
-        return batch.uncompressedSize() < COMPRESSED_BYTES_MIN ? batch : batch.compressedWith(codec);
     }
 }

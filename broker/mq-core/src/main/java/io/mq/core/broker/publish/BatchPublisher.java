@@ -16,8 +16,10 @@ import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
+import io.mq.core.message.KafkaTopicConfig;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
+import io.mq.core.message.TopicSetting;
 import io.mq.core.read.BatchRecords;
 import io.mq.core.state.producer.KafkaSequences;
 import io.mq.core.state.topic.Catalog;
@@ -40,6 +42,9 @@ public final class BatchPublisher {
      * lengths of its key and payload. Those of its headers are exempt from the limit, as are dead-letter headers.
      */
     private static final int RECORD_OVERHEAD_BYTES = 1 << 10;
+
+    /** Smaller batches hardly shrink, so compressing them would only cost CPU time. */
+    private static final int COMPRESSED_BYTES_MIN = 128;
 
     private final Shards shards;
     private final ProducerLimiter limiter;
@@ -138,7 +143,8 @@ public final class BatchPublisher {
 
     /**
      * Publishes a batch that the Kafka listener has converted, and checked against the topic's size limit. If the batch
-     * has a producer id, its sequence number is checked by {@linkplain KafkaSequences Kafka's rules}.
+     * has a producer id, its sequence number is checked by {@linkplain KafkaSequences Kafka's rules}. If the topic has
+     * a {@code compression.type}, an uncompressed batch is compressed on the calling thread.
      */
     public CompletableFuture<Published> publishFromKafka(Topic topic, int partition, RecordBatch batch) {
         Shard shard = shards.of(topic, Catalog.require(topic, partition).partition());
@@ -150,10 +156,18 @@ public final class BatchPublisher {
         return publish(
                 topic.withoutSizeLimit(),
                 OptionalInt.of(partition),
-                batch,
+                compressed(topic, batch),
                 Optional.empty(),
                 Due.NOW,
                 Optional.empty());
+    }
+
+    private static RecordBatch compressed(Topic topic, RecordBatch batch) {
+        Compression codec = topic.config()
+                .get(TopicSetting.KAFKA_CONFIG)
+                .flatMap(KafkaTopicConfig::compression)
+                .orElse(Compression.NONE);
+        return batch.uncompressedSize() < COMPRESSED_BYTES_MIN ? batch : batch.compressedWith(codec);
     }
 
     private CompletableFuture<Published> publish(
