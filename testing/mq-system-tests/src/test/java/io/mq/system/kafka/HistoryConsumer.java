@@ -99,7 +99,7 @@ final class HistoryConsumer implements ConsumerRebalanceListener {
         }
     }
 
-    private final String address;
+    private final HistoryRun.Target target;
     private final ObservedGroup group;
     private final Set<TopicPartition> uncommitted = new HashSet<>();
 
@@ -112,8 +112,8 @@ final class HistoryConsumer implements ConsumerRebalanceListener {
     private volatile Member member;
     private volatile Set<TopicPartition> assignment = Set.of();
 
-    HistoryConsumer(String address, ObservedGroup group, Member member) {
-        this.address = address;
+    HistoryConsumer(HistoryRun.Target target, ObservedGroup group, Member member) {
+        this.target = target;
         this.group = group;
         this.member = member;
     }
@@ -132,6 +132,10 @@ final class HistoryConsumer implements ConsumerRebalanceListener {
                 } catch (UnreleasedInstanceIdException e) {
                     // The predecessor could not say that it left, so its session must expire first.
                     sleepUninterruptibly(Duration.ofMillis(SESSION_MILLIS));
+                } catch (KafkaException e) {
+                    if (!target.isKnownFault().test(e)) {
+                        throw e;
+                    }
                 } finally {
                     assignment = Set.of();
                     consumer.close(CloseOptions.timeout(CALL_TIMEOUT)
@@ -149,7 +153,7 @@ final class HistoryConsumer implements ConsumerRebalanceListener {
 
     private Map<String, Object> settings() {
         Map<String, Object> settings = new HashMap<>(Map.of(
-                "bootstrap.servers", address,
+                "bootstrap.servers", target.address(),
                 "group.id", member.group(),
                 "client.id", member.name(),
                 "auto.offset.reset", "earliest",

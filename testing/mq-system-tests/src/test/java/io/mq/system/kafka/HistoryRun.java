@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
@@ -36,26 +37,26 @@ final class HistoryRun implements AutoCloseable {
 
     private static final Duration VIEW_INTERVAL = Duration.ofMillis(500);
 
-    private final String address;
-    private final Runnable restart;
+    private final Target target;
     private final Admin admin;
     private final Map<String, ObservedGroup> groups = new HashMap<>();
     private final Table<String, Integer, HistoryConsumer> consumers = HashBasedTable.create();
     private final Map<String, Deviation> deviations = new TreeMap<>();
 
+    /** @param isKnownFault selects this broker's fatal exceptions after which an application opens a new consumer */
+    record Target(String address, Runnable restart, Predicate<Exception> isKnownFault) {}
+
     /** The last view of a group that did not settle as expected. Its later rounds are not checked. */
     record Deviation(int round, GroupView view) {}
 
-    private HistoryRun(String address, Runnable restart) {
-        this.address = address;
-        this.restart = restart;
-        this.admin = Admin.create(Map.of("bootstrap.servers", address));
+    private HistoryRun(Target target) {
+        this.target = target;
+        this.admin = Admin.create(Map.of("bootstrap.servers", target.address()));
     }
 
     /** Returns the deviations by group, and leaves the broker without topics. */
-    static Map<String, Deviation> play(History history, String address, Runnable restart)
-            throws InterruptedException, ExecutionException {
-        try (HistoryRun run = new HistoryRun(address, restart)) {
+    static Map<String, Deviation> play(History history, Target target) throws InterruptedException, ExecutionException {
+        try (HistoryRun run = new HistoryRun(target)) {
             for (int number = 1; number <= history.rounds().size(); number++) {
                 Round round = history.rounds().get(number - 1);
                 for (Phase phase : Phase.values()) {
@@ -109,7 +110,7 @@ final class HistoryRun implements AutoCloseable {
 
     void start(Member member) {
         ObservedGroup group = groups.computeIfAbsent(member.group(), name -> new ObservedGroup());
-        HistoryConsumer consumer = new HistoryConsumer(address, group, member);
+        HistoryConsumer consumer = new HistoryConsumer(target, group, member);
         HistoryConsumer predecessor = consumers.put(member.group(), member.number(), consumer);
         if (predecessor != null) {
             predecessor.awaitClosed();
@@ -122,7 +123,7 @@ final class HistoryRun implements AutoCloseable {
     }
 
     void restartBroker() {
-        restart.run();
+        target.restart().run();
     }
 
     void produce(Map<TopicPartition, Long> offsets) {
@@ -141,7 +142,7 @@ final class HistoryRun implements AutoCloseable {
     }
 
     private void call(List<Function<Operations, Outcome>> operations) {
-        try (WireClient client = new WireClient(address)) {
+        try (WireClient client = new WireClient(target.address())) {
             Operations broker = new Operations(client);
             operations.forEach(each -> assertThat(broker.retrying(each).error()).isEqualTo(Errors.NONE));
         } catch (IOException e) {

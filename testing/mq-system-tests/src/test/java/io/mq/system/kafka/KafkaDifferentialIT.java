@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.Seeds;
 import io.mq.embedded.EmbeddedBroker;
 import io.mq.system.kafka.HistoryRun.Deviation;
+import io.mq.system.kafka.HistoryRun.Target;
 import io.mq.system.kafka.Operations.Outcome;
 import io.mq.system.kafka.RandomOperations.Step;
 import java.io.IOException;
@@ -94,7 +95,12 @@ class KafkaDifferentialIT {
     @MethodSource("historySeeds")
     void consumersGoThroughAHistoryAsOnKafka(long seed) throws Exception {
         History history = History.of(seed);
-        var onKafka = new FutureTask<>(() -> HistoryRun.play(history, server.address(), server::restart));
+        // Unlike mq, Kafka does not let an expired member return to a group that has become a classic one.
+        Target target = new Target(
+                server.address(),
+                server::restart,
+                e -> String.valueOf(e.getMessage()).endsWith("is not a consumer group."));
+        var onKafka = new FutureTask<>(() -> HistoryRun.play(history, target));
         Thread thread = new Thread(onKafka, "history-on-kafka");
         thread.start();
         Map<String, Deviation> mq;
@@ -126,7 +132,7 @@ class KafkaDifferentialIT {
                 .setting("mq.kafka.session-timeout", HistoryConsumer.SESSION_MILLIS + "ms")
                 .setting("mq.kafka.heartbeat-interval", HistoryConsumer.HEARTBEAT_MILLIS + "ms")
                 .start()) {
-            return HistoryRun.play(history, mq.kafkaAddress(), mq::restart);
+            return HistoryRun.play(history, new Target(mq.kafkaAddress(), mq::restart, e -> false));
         }
     }
 
