@@ -13,5 +13,8 @@ export const mayOnSome = (kind, operation) => me.may[kind].includes(operation);
 export function useRights(names) {
   const { data, isStale } = usePolled(me.name && withQuery('access/me', names), SELDOM_MILLIS);
   const may = me.name ? !isStale && data?.may : me.may;
-  return may ? (kind, operation) => may[kind].includes(operation) : undefined;
+  const allows = (kind, operation) => (kind === 'group' && operation === 'alter'
+    ? may.alterGroup !== false
+    : may[kind].includes(operation));
+  return may ? allows : undefined;
 }

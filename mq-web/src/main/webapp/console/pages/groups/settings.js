@@ -83,7 +83,7 @@ function AllSettings({ listed, values, save }) {
 
 export const Settings = ({ name, group, may }) => html`
   <${AllSettings} listed=${group.ackMode === 'QUEUE' ? OF_A_QUEUE : [FILTER, KIND]} values=${group.settings}
-      save=${maySet(may) && (changes => api.patch(path`groups/${name}`, changes))} />
+      save=${maySet(may) && may('group', 'alter') && (changes => api.patch(path`groups/${name}`, changes))} />
   <${Card}>
     <div class="bar">
       <span class="muted">Created ${time(group.createdAt)}</span>

@@ -150,6 +150,21 @@ class AccessTest {
                 .containsExactly("browser");
     }
 
+    @Test
+    void rightsSayWhetherTheRequestedGroupMayBeAltered() throws Exception {
+        put("worker", "consumer");
+        deny("worker", Permission.parse("alter group:limited"));
+
+        assertThat(rights("worker", "?group=limited")).contains("\"alterGroup\":false");
+        assertThat(rights("worker", "?group=other")).contains("\"alterGroup\":true");
+        assertThat(rights("stranger", "?group=other")).contains("\"alterGroup\":false");
+        assertThat(rights("worker", "")).contains("consume").doesNotContain("alterGroup");
+    }
+
+    private static String rights(String user, String query) throws Exception {
+        return matrix().ask("GET /api/v1/access/me" + query, basic(user)).body();
+    }
+
     private static AccessMatrix matrix() {
         return new AccessMatrix(CLIENT, "http://127.0.0.1:" + server.address().getPort());
     }

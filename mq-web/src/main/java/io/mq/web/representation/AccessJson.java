@@ -71,7 +71,8 @@ public final class AccessJson {
                     new Rights(
                             allowed(authorizer, Resource.Kind.CLUSTER, Optional.empty()),
                             allowed(authorizer, Resource.Kind.TOPIC, topic),
-                            allowed(authorizer, Resource.Kind.GROUP, group)));
+                            allowed(authorizer, Resource.Kind.GROUP, group),
+                            group.map(authorizer::mayAlterGroup).orElse(null)));
         }
 
         private static List<String> allowed(Authorizer authorizer, Resource.Kind kind, Optional<String> name) {
@@ -100,7 +101,12 @@ public final class AccessJson {
                     implementation = OperationName.class,
                     description = "The operations allowed on the requested group, or on at least one group if none was"
                             + " requested")
-            List<String> group) {}
+            List<String> group,
+
+            @Schema(
+                    description =
+                            "Whether the caller may change the requested group's settings; absent if none was requested")
+            Boolean alterGroup) {}
 
     @Schema(requiredProperties = "name", additionalProperties = Schema.False.class)
     public record CreateUser(
