@@ -130,7 +130,7 @@ public final class BrokerServices implements AutoCloseable {
 
     @Override
     public void close() {
-        closeAll(diskProbe, broker, audit, certificates);
+        closeAll(diskProbe, broker, sessions == null ? null : sessions::flushAudit, audit, certificates);
     }
 
     /**

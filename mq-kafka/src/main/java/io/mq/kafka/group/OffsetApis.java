@@ -184,7 +184,7 @@ final class OffsetApis {
     private CompletableFuture<OffsetDeleteResponseData> delete(Call call, OffsetDeleteRequestData request) {
         KafkaGroupId id = KafkaGroupId.of(request.groupId());
         String group = request.setGroupId(id.name()).groupId();
-        return requests.serve(call, id, KafkaGroupSession::requireDeletable, coordinator -> {
+        return requests.serve(call, id, KafkaGroupSession::requireOffsetsDeletable, coordinator -> {
                     groups.requireLogGroup(group);
                     if (groups.hasOwnMembers(group)) {
                         throw Errors.NON_EMPTY_GROUP.exception();

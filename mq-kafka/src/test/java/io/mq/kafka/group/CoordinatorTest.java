@@ -391,9 +391,9 @@ class CoordinatorTest {
         rule(true, "delete group:g");
         OffsetDeleteResponseData offsets = client.call(new OffsetDeleteRequestData().setGroupId("g"), 0);
         assertThat(offsets.errorCode()).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED.code());
-        DeleteGroupsResponseData deleted = client.call(new DeleteGroupsRequestData().setGroupsNames(List.of("g")), 2);
-        assertThat(deleted.results().find("g").errorCode()).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED.code());
         assertThat(committed("g")).hasValue(7);
+        DeleteGroupsResponseData deleted = client.call(new DeleteGroupsRequestData().setGroupsNames(List.of("g")), 2);
+        assertThat(deleted.results().find("g").errorCode()).isZero();
     }
 
     private void rule(boolean allows, String permission) {

@@ -66,14 +66,13 @@ public final class Permissions {
      * messages. For example, a deny rule for {@code orders} also applies to {@code orders.dlq}, unless an allow rule
      * names {@code orders.dlq} exactly.
      *
-     * <p>A rule that denies {@code seek} or {@code alter} on a group also denies {@code delete}. The caller could
-     * otherwise create the group again, at another position and with other settings.
+     * <p>A rule that denies {@code alter} on a group also denies {@code delete}. The caller could otherwise create the
+     * group again with other settings.
      */
     private AccessRule denial(Operation operation, Kind kind, String name) {
         AccessRule own = find(denying, operation, kind, name);
         if (own == null && kind == Kind.GROUP && operation == Operation.DELETE) {
-            AccessRule seeking = find(denying, Operation.SEEK, kind, name);
-            return seeking != null ? seeking : find(denying, Operation.ALTER, kind, name);
+            return find(denying, Operation.ALTER, kind, name);
         }
         if (own != null || kind != Kind.TOPIC || denying.isEmpty()) {
             return own;

@@ -421,7 +421,8 @@ public final class AccessAdministration {
                 || authorizer.identity() instanceof Identity.Token
                 || lifetime.compareTo(SESSION_LIFETIME_MAX) > 0) {
             throw Bounds.invalid(
-                    "session", "needs the owner's password and a lifetime of at most 12h; omit it for an API token");
+                    "session",
+                    "needs the owner to sign in without an API token, and a lifetime of at most 12h; omit it to create an API token");
         }
     }
 

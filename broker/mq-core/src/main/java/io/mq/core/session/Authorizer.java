@@ -229,6 +229,21 @@ public final class Authorizer {
         return identity != null && known().permissions.deny(operation, kind, name);
     }
 
+    /** Throws if a deny rule matches. No allow rule is needed. */
+    void requireNotDenied(Operation operation, Kind kind, String name) {
+        if (isDenied(operation, kind, name)) {
+            throw refused(operation, new Resource(kind, name));
+        }
+    }
+
+    /** Returns whether the rules on a group let the caller change its settings. This query is not audited. */
+    public boolean mayAlterGroup(String name) {
+        return identity == null
+                || known().permissions
+                        .decide(Operation.ALTER, Resource.group(name))
+                        .isAllowed();
+    }
+
     TopicScope consumableTopics() {
         return identity == null ? TopicScope.EVERY_TOPIC : known().permissions.consumableTopics();
     }

@@ -59,9 +59,13 @@ final class CoalescingAudit implements Audit {
         long now = nanoClock.getAsLong();
         if (now - periodStartNanos >= PERIOD.toNanos()) {
             periodStartNanos = now;
-            byUser.values().forEach(kinds -> kinds.forEach(this::summarize));
-            byUser.clear();
+            flush();
         }
+    }
+
+    synchronized void flush() {
+        byUser.values().forEach(kinds -> kinds.forEach(this::summarize));
+        byUser.clear();
     }
 
     private void summarize(EventKind kind, Repeats repeats) {

@@ -52,6 +52,12 @@ public final class KafkaGroupSession {
         broker.groups().requireValidName(group);
     }
 
+    /** Consumers start again at their reset position afterwards, so a rule that denies {@code seek} applies too. */
+    public void requireOffsetsDeletable(String group) {
+        requireDeletable(group);
+        authorizer.requireNotDenied(Operation.SEEK, Kind.GROUP, group);
+    }
+
     public boolean seesGroup(String group) {
         return authorizer.sees(Kind.GROUP, group);
     }
@@ -104,7 +110,7 @@ public final class KafkaGroupSession {
     /** Deletes offsets in topics that {@link #visibleTopic} has returned. */
     public CompletableFuture<Map<PartitionId, Throwable>> deleteOffsets(
             CoordinatorEpoch coordinator, String group, Collection<PartitionId> partitions) {
-        requireDeletable(group);
+        requireOffsetsDeletable(group);
         return new KafkaOffsetChanges(session, groups, coordinator, group).delete(partitions);
     }
 

@@ -36,7 +36,7 @@ record KafkaOffsetChanges(Session session, KafkaGroups groups, CoordinatorEpoch 
         return groups.setOffsets(coordinator, group, offsets, false)
                 .thenCompose(failures -> failures.isEmpty()
                         ? CompletableFuture.completedFuture(failures)
-                        : rewindRefused(offsets, failures, isMember));
+                        : retryAsRewind(offsets, failures, isMember));
     }
 
     /** A negative offset is stored as the partition's start, so repeating its commit only looks like a rewind. */
@@ -47,7 +47,7 @@ record KafkaOffsetChanges(Session session, KafkaGroups groups, CoordinatorEpoch 
                 .isPresent();
     }
 
-    private CompletableFuture<Map<PartitionId, Throwable>> rewindRefused(
+    private CompletableFuture<Map<PartitionId, Throwable>> retryAsRewind(
             Collection<Offset> offsets, Map<PartitionId, Throwable> failures, boolean isMember) {
         List<Offset> refused = offsets.stream()
                 .filter(each -> failures.containsKey(each.partition())
@@ -56,8 +56,10 @@ record KafkaOffsetChanges(Session session, KafkaGroups groups, CoordinatorEpoch 
         if (refused.isEmpty()) {
             return CompletableFuture.completedFuture(failures);
         }
+        // A shard refuses all of its partitions for one rewind. The replica usually knows by now which one it was.
+        List<Offset> backward = refused.stream().filter(this::rewinds).toList();
         return CompletableFuture.completedFuture(refused)
-                .thenCompose(again -> rewind(again, again, isMember))
+                .thenCompose(again -> rewind(again, backward.isEmpty() ? again : backward, isMember))
                 .handle((failedAgain, denial) -> {
                     Map<PartitionId, Throwable> all = new HashMap<>(failures);
                     refused.forEach(each -> all.compute(
@@ -70,7 +72,9 @@ record KafkaOffsetChanges(Session session, KafkaGroups groups, CoordinatorEpoch 
     private CompletableFuture<Map<PartitionId, Throwable>> rewind(
             Collection<Offset> offsets, List<Offset> backward, boolean isMember) {
         Session coalesced = session.withCoalescedAudit();
-        if (!isMember || session.authorizer().isDenied(Operation.SEEK, Kind.GROUP, group)) {
+        if (isMember) {
+            coalesced.authorizer().requireNotDenied(Operation.SEEK, Kind.GROUP, group);
+        } else {
             coalesced.authorizer().require(Operation.SEEK, Kind.GROUP, group);
         }
         // A tool that has the permission to seek gets an event for each request, as it does in the other APIs.

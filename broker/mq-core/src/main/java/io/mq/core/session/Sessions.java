@@ -196,6 +196,11 @@ public final class Sessions {
                 : session(session.authorizer().identity(), trail);
     }
 
+    /** Records the coalesced events that are still pending. Must be called before the audit log closes. */
+    public void flushAudit() {
+        coalescingAudit.flush();
+    }
+
     /** Returns the usage of each active user on this node. */
     public Collection<Account> accounts() {
         return accounts.all();

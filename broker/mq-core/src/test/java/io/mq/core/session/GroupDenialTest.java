@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that deny rules protect a group's settings, also against deleting the group and creating it again. */
 class GroupDenialTest extends SessionFixture {
@@ -87,9 +85,37 @@ class GroupDenialTest extends SessionFixture {
         assertThat(receive(kim, "news", Duration.ofSeconds(30))).hasSize(1);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"alter group:w", "seek group:w"})
-    void denialAlsoStopsEveryDeletion(String denied) {
+    @Test
+    void userWhoIsDeniedSeekStillDeletesAndUnsubscribes() {
+        allow("kim", "all group:*");
+        deny("kim", "seek group:*");
+        assertThat(explainsAsAllowed("delete")).isTrue();
+        assertThat(kim.deleteGroup("w").join()).isTrue();
+
+        long connection = 7;
+        kim.connections().open(connection, false).join();
+        subscribe(connection, 8, "");
+        kim.connections().release(connection, 8).join();
+        kim.connections().unsubscribe("w").join();
+        assertThat(fixture.broker().knowsGroup("w")).isFalse();
+    }
+
+    @Test
+    void nonDurableSubscriptionCannotTakeOverAGroup() {
+        deny("kim", "alter group:w");
+        kim.connections().open(7, false).join();
+        ClaimRequest request = ClaimRequest.of(7, 8, Claim.Kind.SHARED_SUBSCRIPTION, "w", "news", "", 0);
+
+        assertRefused(
+                Reason.SUBSCRIPTION_IN_USE,
+                () -> kim.connections().acquire(request).join());
+        kim.connections().close(7).join();
+        assertThat(admin.describeGroup("w").settings()).isEqualTo(limited);
+    }
+
+    @Test
+    void denyingAlterAlsoStopsEveryDeletion() {
+        String denied = "alter group:w";
         allow("kim", "all group:*");
         deny("kim", denied);
         alter(kim, "other", limits(5, 2));

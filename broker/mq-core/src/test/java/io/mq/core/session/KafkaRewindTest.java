@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.access.Permission;
 import io.mq.core.broker.group.KafkaGroups;
+import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.error.Reason;
@@ -13,6 +14,7 @@ import io.mq.core.state.kafka.KafkaOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,6 +102,15 @@ class KafkaRewindTest extends SessionFixture {
     }
 
     @Test
+    void pendingRewindsAreAuditedAtShutdown() {
+        commit("g", 8);
+        commit("g", 0);
+        sessions.flushAudit();
+
+        assertThat(audited()).hasSize(2).last().asString().endsWith("news-0 from 8 to 0");
+    }
+
+    @Test
     void manyGroupsDoNotFloodTheAuditLog() {
         for (int i = 0; i < CoalescingAudit.KINDS_PER_USER_MAX + 6; i++) {
             commit("g" + i, 2);
@@ -134,6 +145,29 @@ class KafkaRewindTest extends SessionFixture {
     }
 
     @Test
+    void transactionCannotRewindThroughItsMetadata() {
+        deny("admin", "seek group:g");
+        TransactionRequest rewind = committingTen("kafka-offset=0;");
+
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> app.transactions().transact(rewind).join());
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> app.transactions().prepare("x", rewind).join());
+        assertThat(committed()).isEqualTo(9);
+
+        app.transactions().transact(committingTen("note")).join();
+        assertThat(committed()).isEqualTo(10);
+    }
+
+    private static TransactionRequest committingTen(String metadata) {
+        var offset =
+                new TransactionRequest.Offset("news", "g", 0, 10, OptionalLong.empty(), OptionalLong.empty(), metadata);
+        return new TransactionRequest(Optional.empty(), List.of(), List.of(), List.of(offset));
+    }
+
+    @Test
     void repeatedCommitsAndAResetToTheEndAreNoRewinds() {
         deny("admin", "seek group:*");
 
@@ -147,9 +181,13 @@ class KafkaRewindTest extends SessionFixture {
     /** The first commit is usually still in the journal when the second is checked, as if the replica lagged. */
     @Test
     void rewindThatOnlyTheShardNoticesIsAudited() {
+        fixture.publish("payroll", "m");
+        PartitionId other = groups.requireTopic("payroll").partition(0);
+        List<Offset> offsets = List.of(new Offset(other, 1, ""), new Offset(partition, 9, ""));
+        KafkaGroupSession member = new KafkaGroupSession(app, fixture.broker());
         for (int i = 0; i < 10; i++) {
             var forward = submit("g", 10, true);
-            commit("g", 9);
+            assertThat(member.commit(coordinator, "g", offsets, true).join()).isEmpty();
             assertThat(forward.join()).isEmpty();
             assertThat(committed()).isEqualTo(9);
             endPeriod();
