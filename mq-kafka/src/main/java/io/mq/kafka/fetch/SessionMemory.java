@@ -14,6 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SessionMemory {
 
+    /** Sessions give way once the share is this full. It refuses consumers from three quarters. */
+    private static final double SHARE_FILL_MAX = 0.625;
+
     private final MemoryAccount account;
     private final long bytesMax;
     private final AtomicLong used = new AtomicLong();
@@ -31,18 +34,22 @@ final class SessionMemory {
 
     /** Changes a session's charge. While the share is scarce, this fails even if the charge does not grow. */
     boolean tryAdd(String user, long bytes) {
-        // The share refuses consumers from three quarters.
-        if (account.used() + bytes > account.limit() / 8 * 5) {
+        if (account.used() + bytes > account.limit() * SHARE_FILL_MAX) {
             return false;
         }
-        if (bytes == 0) {
+        if (bytes < 0) {
+            release(user, -bytes);
             return true;
         }
+        return bytes == 0 || tryCharge(user, bytes);
+    }
+
+    private boolean tryCharge(String user, long bytes) {
         if (used.getAndUpdate(before -> before + bytes > bytesMax ? before : before + bytes) + bytes > bytesMax) {
             return false;
         }
         byUser.add(user, bytes);
-        account.release(-bytes);
+        account.charge(bytes);
         return true;
     }
 

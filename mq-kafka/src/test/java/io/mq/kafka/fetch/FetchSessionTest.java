@@ -95,7 +95,11 @@ class FetchSessionTest {
     }
 
     private static void publish(Topic topic, int partition, int records) {
-        RecordBatch batch = RecordBatch.of(Collections.nCopies(records, Records.record("m")));
+        publish(topic, partition, records, "m");
+    }
+
+    private static void publish(Topic topic, int partition, int records, String text) {
+        RecordBatch batch = RecordBatch.of(Collections.nCopies(records, Records.record(text)));
         kafka.broker()
                 .batchPublisher()
                 .publish(topic.name(), OptionalInt.of(partition), batch, Optional.empty())
@@ -173,6 +177,25 @@ class FetchSessionTest {
 
         assertThat(client.positions.values()).containsExactly(3L, 2L, 2L, 2L, 1L);
         assertThat(client.response.sessionId() > 0).isEqualTo(wantsSession);
+    }
+
+    /** Such a batch waits for an empty response, and ends the one that it does not fit. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void largeBatchesNeitherStarveNorStarveOthers(boolean wantsSession) {
+        SessionClient client = clientOfNewTopic(4);
+        client.wantsSession = wantsSession;
+        client.bytesMax = 300_000;
+        String large = "x".repeat(100_000);
+
+        for (int fetch = 0; fetch < 4; fetch++) {
+            for (int number = 0; number < 4; number++) {
+                publish(client.topic, number, 2, number < 3 ? large : "m");
+            }
+            client.fetch();
+        }
+
+        assertThat(client.positions.values()).containsExactly(4L, 2L, 2L, 6L);
     }
 
     @Test
