@@ -131,7 +131,6 @@ final class StrandedCommands {
             AdvanceHorizonCommand.class,
             AcceptGapCommand.class,
             AssignPartitionCommand.class,
-            WriteMembershipCommand.class,
             AssignTopicsCommand.class,
             TrackIdleGroupsCommand.class,
             OpenProducerCommand.class,
@@ -165,6 +164,7 @@ final class StrandedCommands {
                 .onEach(DROPPED, command -> {})
                 .on(CommitOffsetCommand.class, this::commit)
                 .on(SetOffsetsCommand.class, this::setOffsets)
+                .on(WriteMembershipCommand.class, this::fence)
                 .on(TrimCommand.class, this::trim)
                 .on(PurgeQueueCommand.class, this::purge)
                 .on(ConfigureGroupCommand.class, this::configure)
@@ -190,6 +190,11 @@ final class StrandedCommands {
                         .map(offset -> new SetOffsetsCommand.Offset(each.partition(), offset, each.metadata())))
                 .toList();
         apply(new SetOffsetsCommand(set.coordinator(), set.group(), capped, set.mayRewind(), set.committedAt()));
+    }
+
+    /** The records may depend on lost ones, but the epoch must still refuse the commits of a deposed coordinator. */
+    private void fence(WriteMembershipCommand write) {
+        apply(new WriteMembershipCommand(write.coordinator(), List.of()));
     }
 
     private void trim(TrimCommand trim) {
