@@ -1,9 +1,11 @@
 package io.mq.kafka.group;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -13,6 +15,7 @@ import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupCoordinator;
+import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 
 /**
  * Makes a member of the consumer protocol retry its join while classic members of its group wait for theirs. Kafka's
@@ -37,8 +40,27 @@ final class JoinGate {
         String id = Objects.toString(request.groupInstanceId(), request.memberId());
         Object member = id.isEmpty() ? new Object() : id;
         CompletableFuture<JoinGroupResponseData> join = service.joinGroup(context, request, BufferSupplier.NO_CACHING);
-        waiting.computeIfAbsent(group, first -> new HashMap<>()).put(member, join);
-        return join.whenComplete((response, failure) -> remove(group, member, join));
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<?> replaced =
+                waiting.computeIfAbsent(group, first -> new HashMap<>()).put(member, ended);
+        if (replaced != null) {
+            replaced.complete(null);
+        }
+        // Kafka removes a new member after this time, so an older join is no part of a first rebalance.
+        var unused = ended.completeOnTimeout(
+                        null, GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .thenRun(() -> remove(group, member, ended));
+        return join.whenComplete((response, failure) -> {
+            ended.complete(null);
+            if (failure == null && response.errorCode() == Errors.NONE.code()) {
+                endRebalance(group);
+            }
+        });
+    }
+
+    /** Also ends a join that its member has replaced under another id. */
+    private synchronized void endRebalance(String group) {
+        List.copyOf(waiting.getOrDefault(group, Map.of()).values()).forEach(join -> join.complete(null));
     }
 
     private synchronized void remove(String group, Object member, CompletableFuture<?> join) {

@@ -32,6 +32,7 @@ final class ClassicMember {
     private final String topic;
     private RawClient client;
     private String id = "";
+    private String instance;
     private int generation = -1;
 
     ClassicMember(RawClient client, String group, String topic) {
@@ -45,10 +46,18 @@ final class ClassicMember {
         return this;
     }
 
+    /** @param instanceId null for a dynamic member */
+    ClassicMember as(String memberId, String instanceId) {
+        id = memberId;
+        instance = instanceId;
+        return this;
+    }
+
     Errors tryJoin() {
         JoinGroupRequestData request = new JoinGroupRequestData()
                 .setGroupId(group)
                 .setMemberId(id)
+                .setGroupInstanceId(instance)
                 .setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
                 .setSessionTimeoutMs(600_000)
                 .setRebalanceTimeoutMs(600_000);

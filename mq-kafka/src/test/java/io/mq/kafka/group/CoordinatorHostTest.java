@@ -168,6 +168,40 @@ class CoordinatorHostTest {
         member.awaitPartitions("t/0");
     }
 
+    @Test
+    void classicJoinThatIsNeverAnsweredDoesNotKeepOthersOut() throws Exception {
+        create("t", "other");
+        ClassicMember leader = new ClassicMember(kafka.connect(), "g", "other").join();
+        new Thread(new FutureTask<>(new ClassicMember(kafka.connect(), "g", "other").as("", "static")::tryJoin))
+                .start();
+        await().until(() -> leader.heartbeat() == Errors.REBALANCE_IN_PROGRESS);
+        DescribeGroupsResponseData described =
+                kafka.connect().call(new DescribeGroupsRequestData().setGroups(List.of("g")), 5);
+        String id = described.groups().get(0).members().stream()
+                .filter(each -> each.groupInstanceId() != null)
+                .findAny()
+                .orElseThrow()
+                .memberId();
+        FutureTask<Errors> replacement =
+                new FutureTask<>(new ClassicMember(kafka.connect(), "g", "other").as(id, null)::tryJoin);
+        new Thread(replacement).start();
+        await().until(() -> groups().members().renew("g", id));
+
+        assertThat(leader.tryJoin()).isEqualTo(Errors.NONE);
+        assertThat(replacement.get()).isEqualTo(Errors.NONE);
+
+        member("m").subscribe("t").awaitPartitions("t/0");
+    }
+
+    @Test
+    void joinConvertsAClassicGroupThatWaitsForItsFirstAssignment() {
+        create("t", "other");
+        ClassicMember classic = new ClassicMember(kafka.connect(), "g", "other");
+        await().until(() -> classic.tryJoin() == Errors.NONE);
+
+        member("m").subscribe("t").awaitPartitions("t/0");
+    }
+
     /** A consumer that was suspended for longer than {@code max.poll.interval.ms} leaves before it joins again. */
     @Test
     void leavingAForgottenGroupIsNotFatal() {
