@@ -1,5 +1,8 @@
 package io.mq.kafka;
 
+import io.mq.cluster.jgroups.JGroupsPeers;
+import io.mq.cluster.node.ClusterConfig;
+import io.mq.cluster.node.ClusterNode;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.metrics.BrokerListener;
@@ -13,6 +16,7 @@ import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.ExternalUsers;
+import io.mq.core.state.table.StateImage;
 import io.mq.core.tls.NodeTls;
 import io.mq.kafka.api.Api;
 import java.io.IOException;
@@ -27,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -79,7 +84,7 @@ public final class TestKafka implements BeforeAllCallback, BeforeEachCallback, A
 
     private final List<AutoCloseable> clients = new CopyOnWriteArrayList<>();
     private final List<Audit.Event> audited = new CopyOnWriteArrayList<>();
-    private final InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+    private final Map<Path, InMemoryCheckpointStore> stores = new ConcurrentHashMap<>();
 
     private Function<TestKafka, List<Api<?>>> moreApis = kafka -> List.of();
     private UnaryOperator<BrokerPlatform> platform = UnaryOperator.identity();
@@ -87,6 +92,7 @@ public final class TestKafka implements BeforeAllCallback, BeforeEachCallback, A
     private long heapBytes = 1 << 30;
     private boolean isShared;
     private Path directory;
+    private ClusterNode node;
     private Broker broker;
     private Sessions sessions;
     private KafkaServer server;
@@ -180,10 +186,14 @@ public final class TestKafka implements BeforeAllCallback, BeforeEachCallback, A
             settings.put("mq.data-dir", directory.toString());
         }
         Configuration configuration = configuration();
-        broker = Broker.open(
-                BrokerConfig.from(configuration, heapBytes),
-                platform.apply(BrokerPlatform.real(BrokerListener.NONE)),
-                ignored -> store);
+        BrokerConfig config = BrokerConfig.from(configuration, heapBytes);
+        BrokerPlatform changed = platform.apply(BrokerPlatform.real(BrokerListener.NONE));
+        node = ClusterConfig.from(configuration)
+                .map(cluster -> new ClusterNode(cluster, JGroupsPeers::connect))
+                .orElse(null);
+        broker = node == null
+                ? Broker.open(config, changed, this::storeOf)
+                : Broker.open(config, changed, this::storeOf, node);
         NodeTls tls = NodeTls.from(configuration, Optional.empty());
         sessions = new Sessions(
                 broker,
@@ -201,17 +211,31 @@ public final class TestKafka implements BeforeAllCallback, BeforeEachCallback, A
         settings.put("mq.kafka.addr", bootstrapServers());
     }
 
+    private InMemoryCheckpointStore storeOf(Path shardDirectory) {
+        return stores.computeIfAbsent(shardDirectory, first -> new InMemoryCheckpointStore());
+    }
+
     /** Stops the node and leaves the clients open. */
     public void stop() throws IOException {
         if (broker != null) {
             server.close();
             broker.close();
             broker = null;
+            if (node != null) {
+                node.close();
+            }
         }
     }
 
     public void restart() throws IOException {
         stop();
+        start();
+    }
+
+    /** Restarts with a changed checkpoint, such as one that an older release would have written. */
+    public void restartWith(UnaryOperator<StateImage> change) throws IOException {
+        stop();
+        stores.replaceAll((shard, store) -> new InMemoryCheckpointStore(change.apply(store.load())));
         start();
     }
 

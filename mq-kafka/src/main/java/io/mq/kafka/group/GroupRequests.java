@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -53,6 +54,10 @@ record GroupRequests(Broker broker, Coordinators coordinators) {
         }
         return coordinator -> {
             groups().requireLogGroup(id.name());
+            if (!broker.knowsGroup(id.name())) {
+                boolean isJoin = call.context().header.apiKey() != ApiKeys.OFFSET_COMMIT;
+                groups().admitEmpty(id.name(), isJoin);
+            }
             return groups().ids()
                     .claim(coordinator.epoch(), id)
                     .thenComposeAsync(

@@ -72,7 +72,13 @@ final class MemberApis {
 
     private <T> CompletableFuture<T> asMember(
             Call call, KafkaGroupId id, Function<Coordinator, CompletableFuture<T>> action) {
-        CompletableFuture<T> response = requests.serve(call, id, KafkaGroupSession::requireMember, action);
+        CompletableFuture<T> response = requests.serve(call, id, KafkaGroupSession::requireMember, coordinator -> {
+            if (id.isAmbiguous() && requests.groups().members().hasMembers(id.name())) {
+                // A member from before an upgrade may neither join nor commit. Its next heartbeat retries a failure.
+                var unused = requests.groups().ids().claim(coordinator.epoch(), id);
+            }
+            return action.apply(coordinator);
+        });
         // Kafka's coordinator never answers a request that the member has replaced by another.
         call.onCancel(() -> response.completeExceptionally(Errors.NOT_COORDINATOR.exception()));
         return response;

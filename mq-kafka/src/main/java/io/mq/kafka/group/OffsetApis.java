@@ -155,7 +155,7 @@ final class OffsetApis {
             Call call, Coordinator coordinator, Commit commit) {
         String group = commit.probe.groupId();
         if (!commit.isMember()) {
-            groups.admitEmpty(group);
+            groups.admitEmpty(group, false);
         }
         return coordinator
                 .validate(call.context(), commit.probe)

@@ -2,18 +2,22 @@ package io.mq.kafka.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.state.kafka.KafkaGroupState;
+import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -110,20 +114,26 @@ class GroupIdsTest {
     @Test
     void groupsWithOnlyMembersKeepTheirIdsAcrossARestart() throws IOException {
         ClassicMember member = client("я".repeat(255)).join();
-        ConsumerGroupHeartbeatResponseData joined = kafka.connect()
-                .call(
-                        new ConsumerGroupHeartbeatRequestData()
-                                .setGroupId("new:protocol")
-                                .setMemberId("m")
-                                .setRebalanceTimeoutMs(60_000)
-                                .setSubscribedTopicNames(List.of("t"))
-                                .setTopicPartitions(List.of()),
-                        1);
-        assertThat(joined.errorCode()).isZero();
+        new ModernMember(kafka, "new:protocol", "m").subscribe("t").awaitPartitions("t/0");
         kafka.restart();
 
         assertThat(listed()).containsExactlyInAnyOrder("я".repeat(255), "new:protocol");
         assertThat(member.through(kafka.connect()).heartbeat()).isEqualTo(Errors.NONE);
+    }
+
+    /** Members keep their generation through an upgrade, and librdkafka commits nothing while its topics are idle. */
+    @Test
+    void groupsFromAnOlderReleaseLearnTheirIdsFromHeartbeats() throws IOException {
+        ClassicMember classic = client("old:protocol").join();
+        ModernMember modern =
+                new ModernMember(kafka, "new:protocol", "m").subscribe("t").awaitPartitions("t/0");
+        kafka.restartWith(image -> image.with(KafkaGroupState.IDS, Map.of()));
+        assertThat(listed()).containsExactlyInAnyOrder("old_3Aprotocol", "new_3Aprotocol");
+
+        assertThat(classic.through(kafka.connect()).heartbeat()).isEqualTo(Errors.NONE);
+        modern.through(kafka.connect()).awaitPartitions("t/0");
+
+        await().untilAsserted(() -> assertThat(listed()).containsExactlyInAnyOrder("old:protocol", "new:protocol"));
     }
 
     @Test
@@ -166,6 +176,18 @@ class GroupIdsTest {
         assertThat(delete("app 24")).isEqualTo(Errors.NONE);
         commit("app_2024", 3);
         assertThat(listed()).containsExactly("app_2024");
+    }
+
+    @Test
+    void floodOfCommitsLeavesRoomToJoinWithAnIdThatIsStored() {
+        RawClient client = kafka.connect();
+        assertThat(new ClassicMember(client, "first", "t").commit(0)).isEqualTo(Errors.NONE);
+        MemoryAccount memory = kafka.broker().memory().account(Share.CONNECTIONS);
+        memory.charge(memory.limit() / 4 * 3 - memory.used() - 100_000);
+        assertThat(IntStream.range(0, 50).mapToObj(i -> new ClassicMember(client, "flood:" + i, "t").commit(0)))
+                .endsWith(Errors.COORDINATOR_NOT_AVAILABLE);
+
+        new ClassicMember(client, "app_2024", "t").join();
     }
 
     @Test

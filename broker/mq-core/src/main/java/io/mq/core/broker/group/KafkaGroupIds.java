@@ -5,6 +5,7 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.SetGroupIdCommand;
+import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.KafkaGroupId;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Consumer;
 
 /**
  * Remembers the Kafka id of each group whose name does not determine it. The coordinator's shard stores the id before
@@ -31,30 +31,22 @@ public final class KafkaGroupIds {
     /** The number of concurrent removals: enough to share fsyncs, and too few to crowd out other commands. */
     private static final int REMOVALS_MAX = 128;
 
-    /** How long an id waits for the member or offset that follows a claim. */
-    private static final long GRACE_MILLIS = 30_000;
+    /** Covers the time from a claim to its member or offset, and the time for which an empty group is still listed. */
+    private static final long GRACE_MILLIS = KafkaMembers.EMPTY_GROUP_LIFETIME.toMillis();
 
     private final Shards shards;
     private final GroupLimiter limiter;
     private final GroupSequencer sequencer;
-    private final Consumer<String> admission;
     private final InstantSource clock;
     private final BackgroundTask task;
 
     /** When a sweep first found each group gone, unless a client has claimed it since. */
     private final Map<String, Long> goneSinceMillis = new ConcurrentHashMap<>();
 
-    /** @param admission charges for a new group, or throws if it does not fit */
-    KafkaGroupIds(
-            Shards shards,
-            GroupLimiter limiter,
-            GroupSequencer sequencer,
-            Consumer<String> admission,
-            InstantSource clock) {
+    KafkaGroupIds(Shards shards, GroupLimiter limiter, GroupSequencer sequencer, InstantSource clock) {
         this.shards = shards;
         this.limiter = limiter;
         this.sequencer = sequencer;
-        this.admission = admission;
         this.clock = clock;
         this.task = shards.tasks().add("the ids of deleted Kafka groups cannot be removed");
     }
@@ -65,8 +57,13 @@ public final class KafkaGroupIds {
     }
 
     private Optional<String> stored(String group) {
-        return Optional.ofNullable(
-                shards.coordinatorShard(group).state().kafkaGroups().ids().get(group));
+        return Optional.ofNullable(holderOf(group).state().kafkaGroups().ids().get(group));
+    }
+
+    /** The first shard has the ids from before a single node became a cluster. */
+    private Shard holderOf(String group) {
+        Shard own = shards.coordinatorShard(group);
+        return own.state().kafkaGroups().ids().containsKey(group) ? own : shards.catalog();
     }
 
     /**
@@ -100,7 +97,10 @@ public final class KafkaGroupIds {
                 || !shards.haveLevel(FeatureLevels.RELEASE_0_6);
     }
 
-    /** Stores the id if necessary. A join or commit must wait for the result. Refuses like {@link #requireUsable}. */
+    /**
+     * Stores the id if necessary, or refuses like {@link #requireUsable}. A join or commit must wait for the result, and
+     * first {@linkplain KafkaGroups#admitEmpty admit} a new group.
+     */
     public CompletableFuture<Boolean> claim(CoordinatorEpoch coordinator, KafkaGroupId id) {
         // During an upgrade, the ids that older releases accept work without being stored.
         if (!id.isAmbiguous()
@@ -121,14 +121,9 @@ public final class KafkaGroupIds {
         if (stored(id.name()).equals(Optional.of(id.text())) || (exists && id.isName())) {
             return CompletableFuture.completedFuture(false);
         }
-        if (!shards.state().hasGroup(id.name())) {
-            admission.accept(id.name());
-        }
-        return submit(new SetGroupIdCommand(coordinator, id.name(), Optional.of(id.text())));
-    }
-
-    private CompletableFuture<Boolean> submit(SetGroupIdCommand command) {
-        return shards.coordinatorShard(command.group()).journal().submit(command);
+        return shards.coordinatorShard(id.name())
+                .journal()
+                .submit(new SetGroupIdCommand(coordinator, id.name(), Optional.of(id.text())));
     }
 
     public void startOn(ScheduledExecutorService scheduler) {
@@ -173,7 +168,7 @@ public final class KafkaGroupIds {
         var coordinator =
                 new CoordinatorEpoch(shard.number(), shard.state().kafkaGroups().epochOf(shard.number()));
         return isDue(group) && isGone(group)
-                ? submit(new SetGroupIdCommand(coordinator, group, Optional.empty()))
+                ? holderOf(group).journal().submit(new SetGroupIdCommand(coordinator, group, Optional.empty()))
                 : CompletableFuture.completedFuture(false);
     }
 }

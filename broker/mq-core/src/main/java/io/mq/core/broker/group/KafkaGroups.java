@@ -65,7 +65,7 @@ public final class KafkaGroups {
         this.retention = retention;
         this.limits = limits;
         this.clock = clock;
-        this.ids = new KafkaGroupIds(shards, limiter, sequencer, this::admitEmpty, clock);
+        this.ids = new KafkaGroupIds(shards, limiter, sequencer, clock);
     }
 
     /** Returns the shard whose leader coordinates the group. */
@@ -164,9 +164,9 @@ public final class KafkaGroups {
         return subscriptions.kafkaMembers();
     }
 
-    /** See {@link KafkaMembers#admitEmpty}. */
-    public void admitEmpty(String group) {
-        requireRoomIfNew(group, false);
+    /** See {@link KafkaMembers#admitEmpty} and {@link KafkaMembers#requireRoomForNewGroup}. */
+    public void admitEmpty(String group, boolean isJoin) {
+        requireRoomIfNew(group, isJoin);
         members().admitEmpty(group);
     }
 

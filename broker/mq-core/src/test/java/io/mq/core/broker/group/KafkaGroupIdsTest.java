@@ -7,13 +7,13 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.KafkaGroupId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +48,7 @@ class KafkaGroupIdsTest {
 
     private String idAfterSweeps(int count) {
         for (int i = 0; i < count; i++) {
-            fixture.passTime(Duration.ofMinutes(i));
+            fixture.passTime(KafkaMembers.EMPTY_GROUP_LIFETIME.multipliedBy(i));
             ids().sweep().join();
         }
         return ids().idOf(ID.name());
@@ -72,8 +72,16 @@ class KafkaGroupIdsTest {
         CoordinatorEpoch coordinator = elect();
         ids().claim(coordinator, ID).join();
         assertThat(idAfterSweeps(1)).isEqualTo(ID.text());
-        fixture.passTime(Duration.ofMinutes(1));
+        fixture.passTime(KafkaMembers.EMPTY_GROUP_LIFETIME);
         ids().claim(coordinator, ID).join();
+        assertThat(idAfterSweeps(1)).isEqualTo(ID.text());
+    }
+
+    @Test
+    void idLastsWhileTheCoordinatorMayListTheEmptyGroup() {
+        ids().claim(elect(), ID).join();
+        ids().sweep().join();
+        fixture.passTime(KafkaMembers.EMPTY_GROUP_LIFETIME.minusSeconds(1));
         assertThat(idAfterSweeps(1)).isEqualTo(ID.text());
     }
 

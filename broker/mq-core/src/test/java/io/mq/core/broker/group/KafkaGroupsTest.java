@@ -169,10 +169,10 @@ class KafkaGroupsTest {
     void throwawayGroupsLeaveRoomForStoredGroupsAndForMembers() {
         assertThat(set(epoch, 0, false)).isNull();
 
-        assertThatThrownBy(() -> IntStream.range(0, 100_000).forEach(i -> groups.admitEmpty("once-" + i)))
+        assertThatThrownBy(() -> IntStream.range(0, 100_000).forEach(i -> groups.admitEmpty("once-" + i, false)))
                 .hasMessageContaining("'connections'");
 
-        groups.admitEmpty("g");
+        groups.admitEmpty("g", false);
         groups.admit(
                 "new",
                 "m",
