@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Record;
+import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.web.RawHttp;
 import io.mq.web.WebFixture;
 import java.io.IOException;
@@ -16,7 +18,7 @@ import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests deduplication ids, pauses, limits and priority order over REST. */
+/** Tests deduplication ids, pauses, limits, priority order and Kafka group ids over REST. */
 class JobControlRequestsTest extends RequestsThroughFollower {
 
     private String publishWith(WebFixture node, int status, String path, String... keys) throws IOException {
@@ -75,6 +77,18 @@ class JobControlRequestsTest extends RequestsThroughFollower {
                 .contains("'deduplicationWindow':'1h'");
         assertThat(call(400, "PATCH " + topic, "{'config': {'deduplicationWindow': '8d'}}"))
                 .contains("1s to 7 days");
+    }
+
+    @Test
+    void groupShowsAKafkaIdThatDiffersFromItsName() {
+        KafkaGroupId id = KafkaGroupId.of("back:" + name);
+        leader.broker().groups().commit(id.name(), name, 0, 0, "").join();
+        assertThat(get("/groups/" + id.name())).doesNotContain("kafkaGroupId");
+
+        KafkaGroups kafka = leader.broker().groups().kafka();
+        kafka.ids().claim(kafka.elect(0).join(), id).join();
+
+        assertThat(get("/groups/" + id.name())).contains("'kafkaGroupId':'" + id.text() + "'");
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.mq.core.access.User;
 import io.mq.core.backup.SnapshotJob;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerFixture;
+import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.tier.TierObjects;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
@@ -23,6 +24,7 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.lease.LeasedBatch;
 import io.mq.core.queue.lease.LeasedMessage;
@@ -53,11 +55,12 @@ final class SampleSnapshot {
     /** The time between the first message and the snapshot. */
     private static final Duration AGE = Duration.ofHours(2);
 
-    /** Not in the recorded store, like {@link #SECRET}. */
+    /** Not in the recorded store, like {@link #SECRET} and {@link #KAFKA_ID}. */
     static final User SCRAM_USER =
             new User("bob", Optional.of("hash"), Optional.of(new ScramVerifier("keys")), Set.of(), "");
 
     static final Secret SECRET = new Secret("name", "value");
+    static final KafkaGroupId KAFKA_ID = KafkaGroupId.of("back:billing");
 
     private static final User ALICE = new User("alice", Optional.of("hash"), Set.of("viewer"), "");
     private static final AccessRule RULE =
@@ -106,6 +109,9 @@ final class SampleSnapshot {
                     .until(() -> !TierObjects.of(node.store().load()).isEmpty());
             snapshot(broker);
             node.publish("orders", 0, "second");
+            KafkaGroups kafka = broker.groups().kafka();
+            kafka.ids().claim(kafka.elect(0).join(), KAFKA_ID).join();
+            broker.groups().commit(KAFKA_ID.name(), "orders", 0, 1, "").join();
             snapshot(broker);
         }
     }

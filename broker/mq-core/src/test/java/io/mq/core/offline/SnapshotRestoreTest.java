@@ -219,6 +219,11 @@ class SnapshotRestoreTest {
         var policy = node.broker().accessEntries().policy();
         assertThat(policy.users()).contains(SampleSnapshot.SCRAM_USER);
         assertThat(policy.secret(SampleSnapshot.SECRET.name())).contains(SampleSnapshot.SECRET);
+        assertThat(node.broker()
+                        .groups()
+                        .describe(SampleSnapshot.KAFKA_ID.name())
+                        .kafkaId())
+                .isEqualTo(SampleSnapshot.KAFKA_ID.text());
     }
 
     @Test
