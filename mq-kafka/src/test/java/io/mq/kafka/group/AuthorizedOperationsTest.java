@@ -89,6 +89,15 @@ class AuthorizedOperationsTest {
     }
 
     @Test
+    void denialCoversAShortenedNameThatLacksTheEndOfItsPrefix() {
+        String start = "x".repeat(220);
+        rule(false, "consume group:back_3A" + start + "*");
+        assertThat(commit("back:" + start + "y".repeat(30))).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
+        assertThat(commit("back:" + "y".repeat(30) + start)).isEqualTo(Errors.NONE);
+        assertThat(commit("back:" + start.substring(1) + "y")).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void describeGroupsHasThemOnRequest() {
         assertThat(commit("back:own")).isEqualTo(Errors.NONE);
         assertThat(decode(describe("back:own", true))).containsOnly(READ, DESCRIBE, DELETE);

@@ -1,6 +1,7 @@
 package io.mq.core.access;
 
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.Names;
 import java.util.ArrayList;
 import java.util.List;
@@ -176,9 +177,19 @@ public final class Permissions {
         return false;
     }
 
+    /** A client must not escape a denial by choosing a Kafka group id so long that its name is shortened. */
+    private static boolean deniesShortened(AccessRule rule, Operation operation, String group) {
+        Permission permission = rule.permission();
+        return !rule.allows()
+                && permission.isPrefix()
+                && KafkaGroupId.mayHaveLostPrefix(group, permission.pattern())
+                && permission.covers(operation, Kind.GROUP, permission.pattern());
+    }
+
     private static AccessRule find(List<AccessRule> rules, Operation operation, Kind kind, String name) {
         for (AccessRule rule : rules) {
-            if (rule.permission().covers(operation, kind, name)) {
+            if (rule.permission().covers(operation, kind, name)
+                    || (kind == Kind.GROUP && deniesShortened(rule, operation, name))) {
                 return rule;
             }
         }

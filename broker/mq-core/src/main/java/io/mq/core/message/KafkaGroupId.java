@@ -20,6 +20,8 @@ public record KafkaGroupId(String text, String name) {
 
     private static final int HASH_BYTES = 16;
     private static final Pattern ESCAPE = Pattern.compile("_[0-9A-F]{2}");
+    private static final int KEPT_CHARS = Names.CHARS_MAX - 1 - 2 * HASH_BYTES;
+    private static final Pattern SHORTENED = Pattern.compile(".{" + KEPT_CHARS + "}_[0-9A-F]{" + 2 * HASH_BYTES + "}");
 
     /** A name that would be too long keeps its start, so that prefix rules apply, and ends with a hash of the id. */
     public static KafkaGroupId of(String text) {
@@ -28,8 +30,13 @@ public record KafkaGroupId(String text, String name) {
         if (escaped.length() <= Names.CHARS_MAX) {
             return new KafkaGroupId(text, escaped);
         }
-        String suffix = "_" + hash(text);
-        return new KafkaGroupId(text, escaped.substring(0, Names.CHARS_MAX - suffix.length()) + suffix);
+        return new KafkaGroupId(text, escaped.substring(0, KEPT_CHARS) + "_" + hash(text));
+    }
+
+    /** Returns whether a name may have started with the prefix until the hash replaced its end. */
+    public static boolean mayHaveLostPrefix(String name, String prefix) {
+        return name.regionMatches(0, prefix, 0, KEPT_CHARS)
+                && SHORTENED.matcher(name).matches();
     }
 
     private static String hash(String text) {
