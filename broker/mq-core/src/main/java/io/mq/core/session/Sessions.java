@@ -348,14 +348,22 @@ public final class Sessions {
                     ofCertificate(credentials.certificates().get(0)));
         }
         String header = credentials.authorization().get();
-        Optional<Identity> known = knownHeaders.find(header).filter(this::isValid);
+        String address = credentials.address();
+        Optional<Identity> known =
+                knownHeaders.find(header, address, () -> admit(header, address)).filter(this::isValid);
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known.get());
         }
-        return verify(AuthorizationHeader.parse(header), credentials.address()).thenApply(identity -> {
-            knownHeaders.add(header, identity);
+        return verify(AuthorizationHeader.parse(header), address).thenApply(identity -> {
+            knownHeaders.add(header, address, identity);
             return identity;
         });
+    }
+
+    private void admit(String header, String address) {
+        if (AuthorizationHeader.parse(header) instanceof AuthorizationHeader.Basic basic) {
+            passwords.admit(basic.user(), basic.password(), address);
+        }
     }
 
     private CompletableFuture<Identity> verify(AuthorizationHeader authorization, String address) {

@@ -135,9 +135,9 @@ class AccessLimitsTest extends SessionFixture {
         VerifiedHeaderCache cache = new VerifiedHeaderCache(new Random(1), () -> 0);
         Identity identity = Identity.ofName("kim", roles(600), Instant.MAX);
 
-        IntStream.range(0, 100).forEach(i -> cache.add("Bearer " + i, identity));
+        IntStream.range(0, 150).forEach(i -> cache.add("Bearer " + i, "::1", identity));
 
-        assertThat(cache.find("Bearer 0")).isEmpty();
-        assertThat(cache.find("Bearer 99")).contains(identity);
+        assertThat(cache.find("Bearer 0", "::1", () -> {})).isEmpty();
+        assertThat(cache.find("Bearer 149", "::1", () -> {})).contains(identity);
     }
 }

@@ -282,6 +282,20 @@ class SessionsTest {
     }
 
     @Test
+    void cachedPasswordPassesTheThrottleOnlyWhereItWasUsedBefore() {
+        sessions.signIn(new Credentials(Optional.of(basic("alice", "secret")), List.of(), "192.0.2.2"))
+                .join();
+        guess("alice", 6);
+        assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "secret")));
+
+        nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        assertThat(signIn(basic("alice", "secret")).topics()).hasSize(2);
+        guess("alice", 1);
+        assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "wrong")));
+        assertThat(signIn(basic("alice", "secret")).topics()).hasSize(2);
+    }
+
+    @Test
     void changesAndDenialsAreAudited() {
         Session alice = signIn(basic("alice", "secret"));
         assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));

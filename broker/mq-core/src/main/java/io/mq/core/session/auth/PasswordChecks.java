@@ -114,9 +114,8 @@ public final class PasswordChecks {
      * @throws BrokerException {@link Reason#BROKER_BUSY} if the address is throttled or too many calls are waiting
      */
     public CompletableFuture<Identity> check(String user, char[] password, String address) {
-        loginThrottle.requireNotThrottled(address);
+        admit(user, password, address);
         Attempt attempt = new Attempt(user, CharBuffer.wrap(password), address);
-        limitConcurrentAttempts(attempt);
         if (!calls.tryAcquire()) {
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
@@ -129,6 +128,12 @@ public final class PasswordChecks {
             inProgress.remove(attempt, check);
             calls.release();
         });
+    }
+
+    /** @throws BrokerException {@link Reason#BROKER_BUSY} if the address may not try this password at the moment */
+    public void admit(String user, char[] password, String address) {
+        loginThrottle.requireNotThrottled(address);
+        limitConcurrentAttempts(new Attempt(user, CharBuffer.wrap(password), address));
     }
 
     /**

@@ -5,10 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -21,15 +23,21 @@ import java.util.random.RandomGenerator;
 public final class VerifiedHeaderCache {
 
     /**
-     * The maximum heap size of the cache. It fits about 10,000 ordinary credentials, or 300 JWTs with 150 groups each.
+     * The maximum heap size of the cache. It fits about 10,000 ordinary credentials, or 450 JWTs with 150 groups each.
      * Evicting a JWT is cheap, because verifying it again takes only one signature check.
      */
-    private static final long BYTES_MAX = 4 << 20;
+    private static final long BYTES_MAX = 6 << 20;
 
-    private static final int ENTRY_BYTES = 400;
+    private static final int ENTRY_BYTES = 500;
 
     /** The heap overhead of one role name, excluding its characters. */
     private static final int ROLE_BYTES = 50;
+
+    /** The heap size of one address from which a header has come. */
+    private static final int ADDRESS_BYTES = 120;
+
+    /** The most addresses that are remembered for a header. Each further one must be admitted for every call. */
+    private static final int ADDRESSES_MAX = 1_000;
 
     private static final int KEY_BYTES = 32;
 
@@ -49,37 +57,67 @@ public final class VerifiedHeaderCache {
     /** The estimated heap size of {@link #identities}. Guarded by {@code this}. */
     private long bytes;
 
-    private record Known(Identity identity, long sinceNanos, long bytes) {}
+    private record Known(Identity identity, long sinceNanos, long roleBytes, Set<String> addresses) {
+
+        long bytes() {
+            return ENTRY_BYTES + roleBytes + (long) ADDRESS_BYTES * addresses.size();
+        }
+    }
 
     public VerifiedHeaderCache(RandomGenerator random, LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         random.nextBytes(key);
     }
 
-    public Optional<Identity> find(String header) {
+    /**
+     * @param admission runs if the header has so far come only from other addresses, and throws to refuse it. Without
+     *     it, a throttled address could go on guessing a password that another client uses
+     */
+    public Optional<Identity> find(String header, String address, Runnable admission) {
         ByteBuffer hash = hash(header);
         synchronized (this) {
-            return Optional.ofNullable(identities.get(hash))
-                    .filter(known -> !(known.identity instanceof Identity.Named)
-                            || nanoClock.getAsLong() - known.sinceNanos < NAMED_NANOS)
-                    .map(Known::identity);
+            Known known = identities.get(hash);
+            if (known == null || isExpired(known)) {
+                return Optional.empty();
+            }
+            if (!known.addresses.contains(address)) {
+                admission.run();
+                addAddress(known, address);
+            }
+            return Optional.of(known.identity);
         }
     }
 
-    public void add(String header, Identity identity) {
+    private boolean isExpired(Known known) {
+        return known.identity instanceof Identity.Named && nanoClock.getAsLong() - known.sinceNanos >= NAMED_NANOS;
+    }
+
+    public void add(String header, String address, Identity identity) {
         long roleBytes = identity instanceof Identity.Named named
                 ? named.roles().stream()
                         .mapToLong(role -> ROLE_BYTES + role.length())
                         .sum()
                 : 0;
-        Known added = new Known(identity, nanoClock.getAsLong(), ENTRY_BYTES + roleBytes);
         ByteBuffer hash = hash(header);
         synchronized (this) {
-            Known replaced = identities.put(hash, added);
-            bytes += added.bytes - (replaced == null ? 0 : replaced.bytes);
-            for (Iterator<Known> oldest = identities.values().iterator(); bytes > BYTES_MAX; oldest.remove()) {
-                bytes -= oldest.next().bytes;
-            }
+            Known replaced = identities.get(hash);
+            Known added = new Known(
+                    identity,
+                    nanoClock.getAsLong(),
+                    roleBytes,
+                    replaced == null ? new HashSet<>(2) : replaced.addresses);
+            identities.put(hash, added);
+            bytes += added.bytes() - (replaced == null ? 0 : replaced.bytes());
+            addAddress(added, address);
+        }
+    }
+
+    private void addAddress(Known known, String address) {
+        if (known.addresses.size() < ADDRESSES_MAX && known.addresses.add(address)) {
+            bytes += ADDRESS_BYTES;
+        }
+        for (Iterator<Known> oldest = identities.values().iterator(); bytes > BYTES_MAX; oldest.remove()) {
+            bytes -= oldest.next().bytes();
         }
     }
 
