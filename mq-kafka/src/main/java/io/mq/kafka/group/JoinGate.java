@@ -20,7 +20,7 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 /**
  * Makes a member of the consumer protocol retry its join while classic members of its group wait for theirs. Kafka's
  * coordinator cannot convert a classic group during its first rebalance: the new member would fail for good, and the
- * classic ones could wait for their rebalance timeout.
+ * classic ones could wait for their rebalance timeout. Also lets a static member repeat its join.
  *
  * <p>Thread-safe. Requests are queued under the lock, so the coordinator sees them in the order of the checks.
  */
@@ -75,6 +75,21 @@ final class JoinGate {
                     .setErrorCode(Errors.COORDINATOR_LOAD_IN_PROGRESS.code())
                     .setErrorMessage("the group's classic members are rebalancing; retry"));
         }
-        return service.consumerGroupHeartbeat(context, request);
+        return service.consumerGroupHeartbeat(context, request)
+                .thenCompose(response -> response.errorCode() == Errors.UNRELEASED_INSTANCE_ID.code()
+                        ? releaseAndJoin(context, request)
+                        : CompletableFuture.completedFuture(response));
+    }
+
+    /**
+     * Kafka's coordinator refuses an instance id even to its owner, who joins again after a lost response or a fenced
+     * epoch. It accepts the release only from the owner, and the lock keeps other joins from coming in between.
+     */
+    private synchronized CompletableFuture<ConsumerGroupHeartbeatResponseData> releaseAndJoin(
+            RequestContext context, ConsumerGroupHeartbeatRequestData join) {
+        var unused = service.consumerGroupHeartbeat(
+                context,
+                join.duplicate().setMemberEpoch(ConsumerGroupHeartbeatRequest.LEAVE_GROUP_STATIC_MEMBER_EPOCH));
+        return service.consumerGroupHeartbeat(context, join);
     }
 }

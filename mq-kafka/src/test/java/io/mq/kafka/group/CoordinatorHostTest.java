@@ -202,6 +202,30 @@ class CoordinatorHostTest {
         member("m").subscribe("t").awaitPartitions("t/0");
     }
 
+    @Test
+    void staticMemberMayRepeatItsJoinButNoOtherProcessGetsItsInstance() throws IOException {
+        create("t1");
+        ModernMember member = staticMember("m");
+        assertThat(member.tryJoin()).isEqualTo(Errors.NONE);
+        assertThat(member.tryJoin()).isEqualTo(Errors.NONE);
+        member.awaitPartitions("t1/0");
+
+        // A member whose epoch was fenced also joins again under its id.
+        ModernMember rejoined = staticMember("m").awaitPartitions("t1/0");
+        assertThat(staticMember("second").tryJoin()).isEqualTo(Errors.UNRELEASED_INSTANCE_ID);
+        assertThat(rejoined.commit("t1", rejoined.epoch())).isEqualTo(Errors.NONE);
+        assertThat(groups().members().topicsOf("g", "m")).containsExactly("t1");
+
+        kafka.restart();
+        create("t2");
+        rejoined.through(kafka.connect()).awaitPartitions("t1/0", "t2/0");
+        assertThat(staticMember("second").tryJoin()).isEqualTo(Errors.UNRELEASED_INSTANCE_ID);
+    }
+
+    private ModernMember staticMember(String id) {
+        return member(id).asInstance("instance").subscribeToPattern("t.*");
+    }
+
     /** A consumer that was suspended for longer than {@code max.poll.interval.ms} leaves before it joins again. */
     @Test
     void leavingAForgottenGroupIsNotFatal() {

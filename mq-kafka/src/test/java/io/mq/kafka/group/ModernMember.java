@@ -39,6 +39,11 @@ final class ModernMember {
         return this;
     }
 
+    ModernMember asInstance(String id) {
+        state.setInstanceId(id);
+        return this;
+    }
+
     ModernMember subscribe(String... topics) {
         state.setSubscribedTopicNames(List.of(topics));
         return this;
