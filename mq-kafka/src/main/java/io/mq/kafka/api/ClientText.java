@@ -21,7 +21,7 @@ public final class ClientText {
     }
 
     /** Names the caller, who need not have signed in. Omits the port, which changes with each connection. */
-    static String describe(Call call) {
+    public static String describe(Call call) {
         String user = call.session() == null ? "" : call.session().userName();
         return "the Kafka client %s%s at %s"
                 .formatted(

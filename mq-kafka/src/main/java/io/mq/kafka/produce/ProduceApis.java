@@ -9,6 +9,7 @@ import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
+import io.mq.kafka.api.ThrottledWarning;
 import io.mq.kafka.api.UnsupportedUses;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -39,6 +40,8 @@ public final class ProduceApis {
     private final Broker broker;
     private final RandomGenerator random = new SecureRandom();
     private final UnsupportedUses unsupported = new UnsupportedUses();
+    private final ThrottledWarning oversized =
+            new ThrottledWarning(ProduceApis.class, "Too large: {0} sent a batch to topic {1} that was refused: {2}");
 
     public ProduceApis(Broker broker) {
         this.broker = broker;
@@ -56,7 +59,8 @@ public final class ProduceApis {
         if (request.transactionalId() != null) {
             unsupported.logTransaction(call, request.transactionalId());
         }
-        return new Production(broker, call, call.state(ProducerConnection.class, ProducerConnection::new), request)
+        return new Production(
+                        broker, call, call.state(ProducerConnection.class, ProducerConnection::new), request, oversized)
                 .start();
     }
 

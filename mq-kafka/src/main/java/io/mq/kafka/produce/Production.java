@@ -13,7 +13,9 @@ import io.mq.core.memory.Share;
 import io.mq.core.message.Names;
 import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Call;
+import io.mq.kafka.api.ClientText;
 import io.mq.kafka.api.KafkaErrors;
+import io.mq.kafka.api.ThrottledWarning;
 import io.mq.kafka.produce.ProducerConnection.Position;
 import io.mq.kafka.produce.SequenceGaps.Outcome;
 import io.mq.kafka.record.InboundConverter;
@@ -66,6 +68,7 @@ final class Production {
     private final KafkaRecordSession session;
     private final ProducerConnection connection;
     private final ProduceRequestData request;
+    private final ThrottledWarning oversized;
     private final ProduceResponseData response = new ProduceResponseData();
     private final Queue<Append> unsent = new ArrayDeque<>();
     private final CompletableFuture<Void> turnEnded = new CompletableFuture<>();
@@ -80,12 +83,18 @@ final class Production {
     /** The number of submitted first batches of unknown producers, whose outcomes the turn waits for. */
     private int openFirst;
 
-    Production(Broker broker, Call call, ProducerConnection connection, ProduceRequestData request) {
+    Production(
+            Broker broker,
+            Call call,
+            ProducerConnection connection,
+            ProduceRequestData request,
+            ThrottledWarning oversized) {
         this.broker = broker;
         this.call = call;
         this.session = call.session().kafkaRecords();
         this.connection = connection;
         this.request = request;
+        this.oversized = oversized;
     }
 
     CompletableFuture<ProduceResponseData> start() {
@@ -152,7 +161,7 @@ final class Production {
             try (memory) {
                 if (!append.trySubmit(batchBytesMax)) {
                     append.failed(new RecordTooLargeException(
-                            "the batch has more than %d bytes when uncompressed; send smaller records or batches, or raise mq.limits.message-bytes-max"
+                            "the batch has more than %d bytes when uncompressed; send smaller records, lower batch.size, or raise mq.limits.message-bytes-max"
                                     .formatted(batchBytesMax)));
                 }
             }
@@ -298,6 +307,10 @@ final class Production {
                     .setErrorMessage(error.message())
                     .setRecordErrors(records)
                     .setBaseOffset(ProduceResponse.INVALID_OFFSET);
+            if (error.is(Errors.MESSAGE_TOO_LARGE)) {
+                // librdkafka shows only the code, which does not tell the topic's limit from the node's.
+                oversized.log(ClientText.describe(call), ClientText.quoted(name.topic()), error.message());
+            }
             protectOrder(cause);
             if (error.is(Errors.TOPIC_AUTHORIZATION_FAILED)
                     && cause instanceof BrokerException denial

@@ -1,5 +1,6 @@
 package io.mq.kafka.record;
 
+import com.github.luben.zstd.Zstd;
 import io.mq.batch.RecordCodec;
 import io.mq.batch.RecordReader;
 import io.mq.batch.Slices;
@@ -209,6 +210,11 @@ public final class OutboundConverter implements FetchOutput.Encoder {
         private void compress() {
             byte[] records = copyFrom(start + HEADER_BYTES);
             out.buffer().position(start + HEADER_BYTES);
+            if (codec == CompressionType.ZSTD) {
+                // Kafka's stream omits the content size, without which kafka-python decompresses at most 1 MiB.
+                out.write(ByteBuffer.wrap(Zstd.compress(records)));
+                return;
+            }
             try (OutputStream compressing =
                     Compression.of(codec).build().wrapForOutput(out, RecordBatch.MAGIC_VALUE_V2)) {
                 compressing.write(records);

@@ -1,6 +1,7 @@
 package io.mq.kafka.produce;
 
 import static io.mq.kafka.record.DataRequests.batch;
+import static io.mq.kafka.record.DataRequests.fetch;
 import static io.mq.kafka.record.DataRequests.idempotent;
 import static io.mq.kafka.record.DataRequests.produce;
 import static io.mq.kafka.record.DataRequests.setting;
@@ -9,7 +10,9 @@ import static io.mq.kafka.record.DataRequests.values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.luben.zstd.Zstd;
 import io.mq.batch.Record;
+import io.mq.core.LogRecorder;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
@@ -17,14 +20,23 @@ import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionRatioEstimator;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +124,42 @@ class CompressedTopicsTest {
 
         assertThat(storedBytes(topic)).isLessThan(LIMIT / 10);
         assertThat(values(kafka, topic)).containsExactly(TEXT, TEXT);
+    }
+
+    @Test
+    void fetchedZstdFrameStatesItsContentSize() {
+        String topic = topic(kafka, setting("compression.type", "zstd"));
+        send(topic, "zstd", new byte[1 << 20]);
+
+        byte[] batch = Utils.toArray(fetch(client, topic, 0).buffer());
+
+        byte[] frame = Arrays.copyOfRange(batch, DefaultRecordBatch.RECORD_BATCH_OVERHEAD, batch.length);
+        assertThat(Zstd.getFrameContentSize(frame)).isGreaterThan(1 << 20);
+    }
+
+    /** MirrorMaker relies on this. Its producer fills batches by the compression ratio that it has seen. */
+    @Test
+    void batchThatExpandsBeyondTheNodesLimitIsLoggedAndJavasProducerSplitsIt() throws Exception {
+        // Another test's refusal would throttle the warning.
+        kafka.restart();
+        String topic = topic(kafka);
+        CompressionRatioEstimator.setEstimation(topic, CompressionType.ZSTD, 0.005f);
+        var producer = kafka.producer(
+                "client.id=mirror", "compression.type=zstd", "enable.idempotence=true", "linger.ms=60000");
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
+
+        try (LogRecorder log = LogRecorder.ofWarnings()) {
+            for (int i = 0; i < 1_500; i++) {
+                sent.add(producer.send(new ProducerRecord<>(topic, new byte[4_000])));
+            }
+            producer.flush();
+
+            assertThat(log.texts())
+                    .anySatisfy(text -> assertThat(text).contains("'mirror'", topic, "mq.limits.message-bytes-max"));
+        }
+        for (int i = 0; i < sent.size(); i++) {
+            assertThat(sent.get(i).get().offset()).isEqualTo(i);
+        }
     }
 
     /** A program on mq's own APIs that never compresses needs no codec to read its batches. */
