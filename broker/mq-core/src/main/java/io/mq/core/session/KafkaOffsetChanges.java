@@ -72,13 +72,34 @@ record KafkaOffsetChanges(Session session, KafkaGroups groups, CoordinatorEpoch 
     private CompletableFuture<Map<PartitionId, Throwable>> rewind(
             Collection<Offset> offsets, List<Offset> backward, boolean isMember) {
         Session coalesced = session.withCoalescedAudit();
-        if (isMember) {
-            coalesced.authorizer().requireNotDenied(Operation.SEEK, Kind.GROUP, group);
-        } else {
-            coalesced.authorizer().require(Operation.SEEK, Kind.GROUP, group);
+        Authorizer authorizer = coalesced.authorizer();
+        boolean mayRewind = isMember
+                ? !authorizer.isDenied(Operation.SEEK, Kind.GROUP, group)
+                : authorizer.allows(Operation.SEEK, Kind.GROUP, group);
+        if (!mayRewind) {
+            if (backward.stream().noneMatch(each -> keptAtStart(each).equals(each))) {
+                return groups.setOffsets(
+                        coordinator,
+                        group,
+                        offsets.stream().map(this::keptAtStart).toList(),
+                        false);
+            }
+            authorizer.require(Operation.SEEK, Kind.GROUP, group);
         }
         // A tool that has the permission to seek gets an event for each request, as it does in the other APIs.
         return audited(isMember ? coalesced.trail() : session.trail(), offsets, backward);
+    }
+
+    /**
+     * A group may be given the start offset while its consumer still works on messages that have since been deleted.
+     * Their commits replay nothing, so they leave the group where it is instead of failing.
+     */
+    private Offset keptAtStart(Offset wanted) {
+        return groups.offset(group, wanted.partition())
+                .filter(present -> wanted.offset() >= 0 && wanted.offset() < present.offset())
+                .filter(groups::hasNothingBefore)
+                .map(present -> new Offset(wanted.partition(), present.offset(), wanted.metadata()))
+                .orElse(wanted);
     }
 
     /** The caller must have checked the permission. */

@@ -47,7 +47,6 @@ import io.mq.core.objectstore.History;
 import io.mq.core.session.auth.ForwardedCaller;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.session.quota.Account;
-import io.mq.core.state.kafka.KafkaOffset;
 import io.mq.core.state.log.LogGap;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -596,19 +595,19 @@ public final class Session {
 
     public CompletableFuture<Committed> commit(
             String group, String topic, int partition, long offset, String metadata) {
-        requireCommitter(group, topic, metadata);
+        requireCommitter(group, topic);
         return broker.groups().commit(group, topic, partition, offset, metadata);
     }
 
     public CompletableFuture<Committed> commit(
             String group, String topic, int partition, long offset, String metadata, long generation) {
-        requireCommitter(group, topic, metadata);
+        requireCommitter(group, topic);
         return broker.groups().commit(group, topic, partition, offset, metadata, generation);
     }
 
     public CompletableFuture<Committed> commitFetched(
             String group, String topic, int partition, long offset, String metadata, long generation) {
-        requireCommitter(group, topic, metadata);
+        requireCommitter(group, topic);
         return broker.groups().commitFromFetchSession(group, topic, partition, offset, metadata, generation);
     }
 
@@ -620,15 +619,6 @@ public final class Session {
         authorizer.require(Operation.CONSUME, Kind.GROUP, group);
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         groupAccess().requireFilterCovers(group, topic);
-    }
-
-    /** Like {@link #requireCommitter(String, String)}, for metadata that is stored as it is. */
-    void requireCommitter(String group, String topic, String metadata) {
-        requireCommitter(group, topic);
-        if (KafkaOffset.isOverriddenBy(metadata) && authorizer.isDenied(Operation.SEEK, Kind.GROUP, group)) {
-            authorizer.require(
-                    Operation.SEEK, Kind.GROUP, group, "commit metadata that sets the offset of Kafka clients");
-        }
     }
 
     public CompletableFuture<List<Sought>> seek(SeekRequest request) {

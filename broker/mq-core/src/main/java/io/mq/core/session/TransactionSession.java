@@ -51,8 +51,7 @@ public final class TransactionSession {
             authorizer.require(Operation.CONSUME, Kind.TOPIC, acks.topic());
             authorizer.require(Operation.CONSUME, Kind.GROUP, acks.group());
         }
-        request.offsets()
-                .forEach(offset -> session.requireCommitter(offset.group(), offset.topic(), offset.metadata()));
+        request.offsets().forEach(offset -> session.requireCommitter(offset.group(), offset.topic()));
         authorizer.requireActingAsOwner("run", "transactions");
         if (!request.publishes().isEmpty()) {
             session.requirePublishQuota();

@@ -7,18 +7,25 @@ import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
+import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.queue.Trims;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.state.kafka.KafkaOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests who may move a Kafka group backward, and what the audit log says about it. */
 class KafkaRewindTest extends SessionFixture {
@@ -137,28 +144,51 @@ class KafkaRewindTest extends SessionFixture {
         }
         assertThat(audited()).containsExactly("admin seek group 'g' refused");
         assertRefused(Reason.PERMISSION_DENIED, this::deleteOffset);
-        assertRefused(
-                Reason.PERMISSION_DENIED,
-                () -> app.commit("g", "news", 0, 10, "kafka-offset=0;").join());
         app.commit("g", "news", 0, 3, "").join();
         assertThat(committed()).isEqualTo(9);
     }
 
-    @Test
-    void transactionCannotRewindThroughItsMetadata() {
-        deny("admin", "seek group:g");
-        TransactionRequest rewind = committingTen("kafka-offset=0;");
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void metadataFromOtherApisMovesNothingAndIsReturnedAsSent(boolean isTransaction) {
+        String metadata = "kafka-offset=0;note";
+        if (isTransaction) {
+            app.transactions().transact(committingTen(metadata)).join();
+        } else {
+            app.commit("g", "news", 0, 10, metadata).join();
+        }
 
-        assertRefused(
-                Reason.PERMISSION_DENIED,
-                () -> app.transactions().transact(rewind).join());
-        assertRefused(
-                Reason.PERMISSION_DENIED,
-                () -> app.transactions().prepare("x", rewind).join());
-        assertThat(committed()).isEqualTo(9);
+        assertThat(groups.offset("g", partition).map(KafkaOffset::of)).contains(new KafkaOffset(10, metadata));
+        assertThat(fixture.broker().groups().describe("g").partitions().get(0).metadata())
+                .isEqualTo(metadata);
+    }
 
-        app.transactions().transact(committingTen("note")).join();
-        assertThat(committed()).isEqualTo(10);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void consumerThatIsStillBelowTheStartOffsetMayCommit(boolean isMember) {
+        deny("admin", "seek group:*");
+        // Keeps delete_settled from moving the start any further.
+        commit("idle", 5);
+        admin.purges()
+                .topic("news", OptionalInt.of(0), new StartPosition.AtOffset(5), Trims.NOW)
+                .join();
+        fixture.broker()
+                .topics()
+                .alter(
+                        "news",
+                        groups.requireTopic("news").partitions(),
+                        TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true))
+                .join();
+        groups.retention().retain("slow", List.of(groups.requireTopic("news"))).join();
+        auditEvents.clear();
+
+        for (long offset = 3; offset <= 6; offset++) {
+            assertThat(submit("slow", offset, isMember).join()).isEmpty();
+            assertThat(groups.offset("slow", partition).orElseThrow().offset()).isEqualTo(Math.max(5, offset));
+        }
+
+        assertThat(audited()).isEmpty();
+        assertRefused(Reason.PERMISSION_DENIED, () -> submit("g", 3, isMember).join());
     }
 
     private static TransactionRequest committingTen(String metadata) {

@@ -25,6 +25,7 @@ import io.mq.core.queue.Queues;
 import io.mq.core.queue.admin.QueueStatistics;
 import io.mq.core.state.StateView;
 import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.kafka.KafkaOffset;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.SegmentLog;
 import java.time.Instant;
@@ -198,7 +199,7 @@ public final class Groups {
                             group,
                             id,
                             offset,
-                            metadata,
+                            KafkaOffset.escape(offset, metadata),
                             now,
                             shard.hasLevel(FeatureLevels.GENERATIONS) ? generation : OptionalLong.empty()));
         });
@@ -327,7 +328,7 @@ public final class Groups {
                 topic.name(),
                 partition,
                 committed.map(c -> OptionalLong.of(c.offset())).orElse(OptionalLong.empty()),
-                committed.map(GroupOffset::metadata).orElse(""),
+                committed.map(KafkaOffset::unescape).orElse(""),
                 committed.filter(GroupOffset::isCommitted).map(GroupOffset::committedAt),
                 end,
                 queues.unsettled(group, topic, partition).orElse(Math.max(0, end - next)),

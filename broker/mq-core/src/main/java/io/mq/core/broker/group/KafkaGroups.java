@@ -240,6 +240,14 @@ public final class KafkaGroups {
         return shards.state().offset(group, partition);
     }
 
+    /** Returns whether the partition has no message before the offset any longer, as far as this node knows. */
+    public boolean hasNothingBefore(GroupOffset offset) {
+        return shards.state()
+                .log(offset.partition())
+                .filter(log -> offset.offset() <= log.start())
+                .isPresent();
+    }
+
     /** Returns all offsets of a group as this node knows them. */
     public List<GroupOffset> offsets(String group) {
         return shards.state().offsets(group).toList();

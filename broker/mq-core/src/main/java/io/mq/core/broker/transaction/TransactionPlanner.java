@@ -30,6 +30,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.queue.context.StateMemory;
 import io.mq.core.queue.settle.Token;
 import io.mq.core.state.StateView;
+import io.mq.core.state.kafka.KafkaOffset;
 import io.mq.core.state.topic.Catalog;
 import java.time.Duration;
 import java.time.Instant;
@@ -209,14 +210,15 @@ public final class TransactionPlanner {
         void add(Offset offset) {
             Topic topic = state.requireTopic(offset.topic());
             PartitionId partition = Catalog.require(topic, offset.partition());
-            addBytes(offset.group().length() + offset.metadata().length());
+            String metadata = KafkaOffset.escape(offset.offset(), offset.metadata());
+            addBytes(offset.group().length() + metadata.length());
             shard(topic.shardOf(offset.partition()))
                     .offsets
                     .add(new OffsetPart(
                             offset.group(),
                             partition,
                             offset.offset(),
-                            offset.metadata(),
+                            metadata,
                             offset.generation(),
                             offset.firstOffset()));
         }

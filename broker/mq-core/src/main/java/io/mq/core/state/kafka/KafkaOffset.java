@@ -25,9 +25,17 @@ public record KafkaOffset(long offset, String metadata) {
                 : new KafkaOffset(stored.offset(), stored.metadata());
     }
 
-    /** Returns whether Kafka clients would see another offset than the one that is stored with this metadata. */
-    public static boolean isOverriddenBy(String metadata) {
-        return metadata.startsWith(PREFIX);
+    /** Returns the metadata to store for a commit in mq's own APIs, whose text must not be taken for a prefix. */
+    public static String escape(long offset, String metadata) {
+        return new KafkaOffset(offset, metadata).metadataFor(offset);
+    }
+
+    /** Reverses {@link #escape}. */
+    public static String unescape(GroupOffset stored) {
+        KafkaOffset parsed = of(stored);
+        return parsed.offset == stored.offset() && parsed.metadata.startsWith(PREFIX)
+                ? parsed.metadata
+                : stored.metadata();
     }
 
     /** Returns the metadata to store with the given offset. */
