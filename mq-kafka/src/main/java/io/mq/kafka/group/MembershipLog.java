@@ -3,12 +3,12 @@ package io.mq.kafka.group;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.error.Failures;
 import io.mq.core.message.Packer;
+import io.mq.core.message.Sha256;
 import io.mq.core.message.Unpacker;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -237,13 +237,9 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
 
     /** Kafka's keys have no length limit, because they can contain a regular expression. */
     private static String digest(ByteBuffer key) {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            sha.update(key.duplicate());
-            return HexFormat.of().formatHex(sha.digest(), 0, DIGEST_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JVM has SHA-256", e);
-        }
+        MessageDigest sha = Sha256.newDigest();
+        sha.update(key.duplicate());
+        return HexFormat.of().formatHex(sha.digest(), 0, DIGEST_BYTES);
     }
 
     private void writeNext(TopicPartition partition) {

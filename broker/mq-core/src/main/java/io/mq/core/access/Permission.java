@@ -2,6 +2,7 @@ package io.mq.core.access;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.Names;
 import java.util.Arrays;
 import java.util.Collection;
@@ -45,9 +46,17 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
             throw invalid(
                     "resource",
                     pattern.isEmpty() ? kind : kind + ":" + pattern,
-                    "topic:NAME, group:NAME or cluster, where NAME may end with an asterisk, as in orders.*, and may contain %u for the user name");
+                    "topic:NAME, group:NAME or cluster, where NAME may end with an asterisk, as in orders.*, and may contain %u for the user name"
+                            + (found == Resource.Kind.GROUP ? kafkaHint(name) : ""));
         }
         return new Permission(operations(operations, found), found, name, isPrefix);
+    }
+
+    private static String kafkaHint(String id) {
+        return isName(id)
+                ? ""
+                : "; as a Kafka group id, it has the name "
+                        + KafkaGroupId.of(id).name();
     }
 
     private static boolean isName(String name) {

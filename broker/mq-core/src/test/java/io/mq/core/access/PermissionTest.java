@@ -75,4 +75,10 @@ class PermissionTest {
         assertThat(alice.covers(Operation.PUBLISH, Kind.TOPIC, "alice-1")).isTrue();
         assertThat(alice.covers(Operation.PUBLISH, Kind.TOPIC, "bob-1")).isFalse();
     }
+
+    @Test
+    void refusalOfAKafkaGroupIdNamesTheGroup() {
+        assertThatThrownBy(() -> Permission.parse("seek group:back:billing"))
+                .hasMessageEndingWith("it has the name back_3Abilling");
+    }
 }
