@@ -190,6 +190,7 @@ class MoveFromKafka {
         killAndRestartNode(target);
         applications.awaitProgress();
         applications.stop();
+        cluster.awaitReady(Site.TIMEOUT);
 
         Inventory before = inventory(source);
         awaitAllCopied(source, target, before, first);
@@ -240,7 +241,6 @@ class MoveFromKafka {
         report("Killed " + victim.id() + ".");
         awaitCopies(target);
         cluster.start(victim);
-        cluster.awaitReady(Site.TIMEOUT);
     }
 
     /** Waits until a record that is yet to be written has reached the target. */
