@@ -63,7 +63,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final ClientSocket listing;
     private final Login login;
     private final ConnectionState state;
-    private final long openedNanos = System.nanoTime();
+    private final ClientClock clock = new ClientClock(System::nanoTime);
 
     /** The exchanges that have started and whose responses are not in {@link #writes} yet, oldest first. */
     private final Deque<Exchange> running = new ArrayDeque<>();
@@ -79,8 +79,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Whether the latest request runs alone. */
     private boolean isExclusive;
 
-    private long activeNanos = openedNanos;
-    private long pausedUntilNanos = openedNanos;
+    private long activeNanos = clock.nanos();
+    private long pausedUntilNanos = System.nanoTime();
 
     /** The bytes that the socket had not taken at the last check. */
     private long unsentBytes;
@@ -96,7 +96,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.clientAddress = socket.remoteAddress();
         this.localAddress = socket.localAddress();
         this.worker = new SerialExecutor(shared.workers());
-        this.frames = new FrameReader(shared, socket.eventLoop(), this::advance);
+        this.frames = new FrameReader(shared, clock, socket.eventLoop(), this::advance);
         this.listing = shared.sessions()
                 .clients()
                 .add(
@@ -115,7 +115,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         socket.config().setRecvByteBufAllocator(frames.readSizes());
-        checks = socket.eventLoop().scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
+        long tick = ClientClock.TICK.toNanos();
+        checks = socket.eventLoop().scheduleWithFixedDelay(this::check, tick, tick, TimeUnit.NANOSECONDS);
         socket.closeFuture().addListener(closed -> closed());
     }
 
@@ -142,7 +143,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean acceptsRequest() {
         return waiting == null
                 && (isExclusive ? isIdle() : running.size() + writes.size() < PIPELINED_MAX)
-                && System.nanoTime() - pausedUntilNanos >= 0;
+                && !isPaused();
+    }
+
+    private boolean isPaused() {
+        return System.nanoTime() - pausedUntilNanos < 0;
     }
 
     /** Starts every request that may start, and reads on only if all bytes so far have been used. */
@@ -181,7 +186,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             if (frame == null) {
                 return;
             }
-            activeNanos = System.nanoTime();
+            activeNanos = clock.nanos();
             waiting = new Exchange(this, frame);
             isExclusive = !waiting.isPipelined();
         }
@@ -208,7 +213,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void write(Exchange exchange) {
-        activeNanos = System.nanoTime();
+        activeNanos = clock.nanos();
         ByteBuf response = exchange.response();
         String closeReason = exchange.closeReason();
         if (response == null) {
@@ -223,7 +228,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         socket.write(response).addListener(written -> {
             writes.remove();
             exchange.release();
-            activeNanos = System.nanoTime();
+            activeNanos = clock.nanos();
             if (!written.isSuccess()) {
                 close(written.cause().toString());
             } else if (closeReason != null) {
@@ -256,16 +261,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void check() {
-        long now = System.nanoTime();
+        clock.tick();
+        long now = clock.nanos();
         Write oldest = writes.peek();
-        boolean waitsForBroker =
-                oldest == null && (!running.isEmpty() || frames.waitsForMemory() || now - pausedUntilNanos < 0);
+        boolean waitsForBroker = oldest == null && (!running.isEmpty() || frames.waitsForMemory() || isPaused());
         if (waitsForBroker) {
             activeNanos = now;
         }
         if (login.isRevoked()) {
             close(REVOKED);
-        } else if (!login.isAuthenticated() && now - openedNanos > LOGIN_TIMEOUT_NANOS) {
+        } else if (!login.isAuthenticated() && now > LOGIN_TIMEOUT_NANOS) {
             signInOrClose();
         } else if (now - activeNanos > shared.config().idleTimeout().toNanos()) {
             close("it is idle");

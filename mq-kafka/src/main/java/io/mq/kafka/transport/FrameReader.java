@@ -30,6 +30,7 @@ final class FrameReader {
     private static final int READ_BYTES_MAX = 256 << 10;
 
     private final ListenerResources shared;
+    private final ClientClock clock;
     private final Executor loop;
     private final Runnable resume;
     private final Deque<ByteBuf> unread = new ArrayDeque<>();
@@ -45,8 +46,9 @@ final class FrameReader {
     private long readNanos;
 
     /** @param resume called on the loop when a frame that waited for memory may be read */
-    FrameReader(ListenerResources shared, Executor loop, Runnable resume) {
+    FrameReader(ListenerResources shared, ClientClock clock, Executor loop, Runnable resume) {
         this.shared = shared;
+        this.clock = clock;
         this.loop = loop;
         this.resume = resume;
     }
@@ -69,7 +71,7 @@ final class FrameReader {
 
     void add(ByteBuf bytes) {
         unread.add(bytes);
-        readNanos = System.nanoTime();
+        readNanos = clock.nanos();
     }
 
     boolean hasUnread() {
@@ -107,7 +109,7 @@ final class FrameReader {
         }
         if (frame == null) {
             frame = allocate(size.getInt(0), login, isIdle);
-            frameStartNanos = System.nanoTime();
+            frameStartNanos = clock.nanos();
         }
         if (frame == null || !fill(frame.bytes())) {
             return null;
