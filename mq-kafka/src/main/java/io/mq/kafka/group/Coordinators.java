@@ -183,6 +183,11 @@ final class Coordinators implements AutoCloseable {
         }
     }
 
+    /** Tells the coordinators of changed topics without waiting for the next tick. */
+    CompletableFuture<Void> refreshTopics() {
+        return CompletableFuture.runAsync(() -> topics.update(groups.topics(), services()), maintenance);
+    }
+
     private List<GroupCoordinator> services() {
         return running.values().stream().map(Coordinator::service).toList();
     }

@@ -72,6 +72,13 @@ record GroupRequests(Broker broker, Coordinators coordinators) {
         };
     }
 
+    /** Makes a join wait until the coordinator knows all topics, or a new one would be assigned a heartbeat later. */
+    <T> Function<Coordinator, CompletableFuture<T>> withCurrentTopics(
+            Call call, Function<Coordinator, CompletableFuture<T>> join) {
+        return coordinator ->
+                coordinators.refreshTopics().thenComposeAsync(done -> join.apply(coordinator), call.worker());
+    }
+
     /** Checks the permission, and then runs the action on the call's worker with the group's coordinator. */
     <T> CompletableFuture<T> serve(
             Call call,

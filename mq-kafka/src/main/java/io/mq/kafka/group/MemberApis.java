@@ -205,15 +205,17 @@ final class MemberApis {
         Function<Coordinator, CompletableFuture<ConsumerGroupHeartbeatResponseData>> heartbeat =
                 coordinator -> consumerHeartbeat(call, coordinator, request);
         boolean isJoining = request.memberEpoch() == ConsumerGroupHeartbeatRequest.JOIN_GROUP_MEMBER_EPOCH;
-        return asMember(call, id, isJoining ? requests.claiming(call, id, heartbeat) : heartbeat)
-                .exceptionally(failure -> {
-                    ApiError error = refusal(failure);
-                    // Java's client would call the code for a group of another kind an unexpected error.
-                    Errors code = error.is(Errors.INCONSISTENT_GROUP_PROTOCOL) ? Errors.INVALID_REQUEST : error.error();
-                    return new ConsumerGroupHeartbeatResponseData()
-                            .setErrorCode(code.code())
-                            .setErrorMessage(error.message());
-                });
+        if (isJoining) {
+            heartbeat = requests.withCurrentTopics(call, requests.claiming(call, id, heartbeat));
+        }
+        return asMember(call, id, heartbeat).exceptionally(failure -> {
+            ApiError error = refusal(failure);
+            // Java's client would call the code for a group of another kind an unexpected error.
+            Errors code = error.is(Errors.INCONSISTENT_GROUP_PROTOCOL) ? Errors.INVALID_REQUEST : error.error();
+            return new ConsumerGroupHeartbeatResponseData()
+                    .setErrorCode(code.code())
+                    .setErrorMessage(error.message());
+        });
     }
 
     private CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerHeartbeat(

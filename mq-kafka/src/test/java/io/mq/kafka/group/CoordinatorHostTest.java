@@ -58,6 +58,17 @@ class CoordinatorHostTest {
     }
 
     @Test
+    void firstAssignmentHasATopicThatWasJustCreated() {
+        for (int i = 0; i < 5; i++) {
+            String topic = "t" + i;
+            ModernMember member = new ModernMember(kafka, "g" + i, "m").subscribe(topic);
+            create(topic);
+
+            assertThat(member.nextAssignment()).containsExactly(topic + "/0");
+        }
+    }
+
+    @Test
     void patternFindsATopicThatIsCreatedAfterARestart() throws IOException {
         create("t1");
         ModernMember other = new ModernMember(kafka, "other", "m").subscribe("t1", "x");

@@ -56,12 +56,14 @@ final class ModernMember {
 
     /** Sends heartbeats until the member has confirmed exactly these partitions, each given as {@code topic/number}. */
     ModernMember awaitPartitions(String... expected) {
-        await().untilAsserted(() -> {
-            heartbeat();
-            assertThat(state.topicPartitions().stream().flatMap(this::names)).containsExactlyInAnyOrder(expected);
-        });
+        await().untilAsserted(() -> assertThat(nextAssignment()).containsExactlyInAnyOrder(expected));
         heartbeat();
         return this;
+    }
+
+    List<String> nextAssignment() {
+        heartbeat();
+        return state.topicPartitions().stream().flatMap(this::names).toList();
     }
 
     private Stream<String> names(TopicPartitions owned) {
