@@ -303,7 +303,12 @@ class TopicsTest {
         SubscribeClient reader = server.subscribe(Requests.reader("t"));
         SubscribeClient member = server.subscribe(Requests.member("t", "g", "c"));
         SubscribeClient other = server.subscribe(Requests.reader("other"));
+        // A subscription that is still opening may instead be told that the topic does not exist.
         await().until(() -> server.broker().status().subscriptions() == 3);
+        server.publish("t", "a");
+        server.publish("t", "b");
+        reader.awaitTexts(2);
+        member.awaitTexts(2);
 
         delete("t");
 
