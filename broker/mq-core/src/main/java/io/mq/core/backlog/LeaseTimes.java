@@ -45,6 +45,8 @@ public final class LeaseTimes {
 
     void extendAfterOutage(long resumedAt, long now) {
         if (!isNewOutage(resumedAt, now)) {
+            // Follow a clock that was set back, or the next outage would seem to have been handled already.
+            extendedAt = Math.min(extendedAt, now);
             return;
         }
         extendedAt = Math.max(now, resumedAt);

@@ -40,7 +40,9 @@ record LongJobs(World world, QueueWorkers workers, Runnable reconnect) {
         if (isNodeAway && limitMillis == 0) {
             explain(job.get(0))
                     .ifPresent(now -> Violation.require(
-                            now.attempts() <= before.get().attempts(), "a restart has ended a lease", job));
+                            now.attempts() <= before.get().attempts(),
+                            "a restart has ended a lease",
+                            List.of(job, before.get(), now)));
         }
         workers.settle(job, Action.RENEW);
         explain(job.get(0)).filter(LongJobs::isLeased).ifPresent(now -> {
