@@ -104,6 +104,19 @@ class LeasesTest extends QueueFixture {
     }
 
     @Test
+    void restartExtendsALeaseAfterTheClockWasSetBack() throws IOException {
+        set(GroupSetting.LEASE, Duration.ofSeconds(2));
+        restartAfter(60);
+        settle(receive(1), Action.RELEASE);
+        restartAfter(-20);
+        assertThat(receive(1)).hasSize(1);
+
+        restartAfter(10);
+
+        assertThat(receive(1)).isEmpty();
+    }
+
+    @Test
     void slowShutdownEndsNoLease() {
         receive(1);
         fixture.broker().drain();
