@@ -9,6 +9,7 @@ import io.mq.server.deploy.AdapterArchive;
 import io.mq.server.deploy.LightEar;
 import io.mq.server.deploy.UserArchives;
 import io.mq.server.deploy.WebApplication;
+import io.mq.server.runtime.LocalHost;
 import io.mq.server.runtime.RuntimeDirectory;
 import io.mq.server.runtime.StartupFailedException;
 import io.mq.server.runtime.StartupReport;
@@ -113,6 +114,7 @@ final class ApplicationServer {
             }
             return new ApplicationServer(runtime, runner.get());
         } catch (BootstrapException e) {
+            LocalHost.throwIfUnresolvable(e);
             throw new StartupFailedException(
                     StartupFailedException.INTERNAL, "the application server did not start: " + e);
         }

@@ -4,7 +4,6 @@ import fish.payara.micro.BootstrapException;
 import io.mq.server.deploy.LightEar;
 import io.mq.server.deploy.UserArchives;
 import io.mq.server.deploy.WebApplication;
-import io.mq.server.runtime.LocalHost;
 import io.mq.server.runtime.NativeLibraries;
 import io.mq.server.runtime.RuntimeDirectory;
 import io.mq.server.runtime.StartupFailedException;
@@ -96,7 +95,6 @@ public final class Node {
             return server;
         } catch (IOException | StartupFailedException | RuntimeException e) {
             directory.throwIfDiskFull(e);
-            LocalHost.requireResolvable();
             throw e;
         }
     }
