@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.KafkaSettings;
@@ -85,6 +86,16 @@ class ContainerFilesTest {
         assertThat(services.findValues("volumes")).hasSize(3).doesNotHaveDuplicates();
         assertThat(services.findValues("ports").stream().flatMap(JsonNode::valueStream))
                 .doesNotHaveDuplicates();
+    }
+
+    /** With {@code extends}, the nodes would also inherit the ports. Only recent Compose tools can override those. */
+    @Test
+    void clusterNodesRepeatTheOptionsOfTheSingleNode() throws IOException {
+        List<ObjectNode> options = services().stream()
+                .map(service -> ((ObjectNode) service).remove(List.of("environment", "ports", "volumes")))
+                .toList();
+
+        assertThat(options).containsOnly(options.get(0));
     }
 
     @Test
