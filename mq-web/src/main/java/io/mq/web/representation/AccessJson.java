@@ -197,7 +197,7 @@ public final class AccessJson {
             @Schema(minimum = "1", description = "Per second and node") @Within(min = 1)
             Long consumeMessages,
 
-            @Schema(minimum = "1", description = "Open gRPC connections to each node") @Within(min = 1)
+            @Schema(minimum = "1", description = "Open gRPC and Kafka connections to each node") @Within(min = 1)
             Long connections,
 
             @Schema(minimum = "0", description = "Topics that the user has created and that still exist")

@@ -14,7 +14,7 @@ public enum QuotaLimit {
     CONSUME_BYTES("consumeBytes", "bytes per second", 1_024),
     PUBLISH_MESSAGES("publishMessages", "messages per second", 1),
     CONSUME_MESSAGES("consumeMessages", "messages per second", 1),
-    /** Open gRPC connections to one node. */
+    /** Open gRPC and Kafka connections to one node. */
     CONNECTIONS("connections", "connections to a node", 1),
     /** The number of existing topics that the user has created, counted across the cluster. */
     TOPICS("topics", "topics", 0);

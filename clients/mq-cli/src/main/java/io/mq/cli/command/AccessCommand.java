@@ -150,7 +150,10 @@ public record AccessCommand(CliInvocation call) {
                             paramLabel = "N",
                             description = "Maximum messages consumed per second, per node.")
                     Long consumeMessages,
-            @Option(names = "--connections", paramLabel = "N", description = "Maximum open gRPC connections per node.")
+            @Option(
+                            names = "--connections",
+                            paramLabel = "N",
+                            description = "Maximum open gRPC and Kafka connections per node.")
                     Long connections,
             @Option(names = "--topics", paramLabel = "N", description = "Maximum number of topics created by the user.")
                     Long topics) {
