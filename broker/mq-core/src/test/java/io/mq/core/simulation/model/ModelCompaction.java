@@ -116,12 +116,16 @@ public record ModelCompaction(ModelTopic topic) {
                 && !message.mayBeInAcceptedGap;
     }
 
+    /** After a step back of the clock, retention can delete the later message while the removed one would still be too young. */
     private static boolean mayBeRemoved(ModelMessage message, List<ModelMessage> history, Set<ModelMessage> read) {
         return message.mayBePurged
                 || (message.mayBeCompacted
                         && history.stream()
                                 .filter(other -> mayFollow(other, message))
-                                .anyMatch(later -> read.contains(later) || later.mayBePurged || later.mayBeDestroyed));
+                                .anyMatch(later -> read.contains(later)
+                                        || later.mayBePurged
+                                        || later.mayBeDeleted
+                                        || later.mayBeDestroyed));
     }
 
     /** Returns the messages that compaction should remove from what was read. */
