@@ -64,6 +64,7 @@ final class SegmentUploader {
 
     private final Shards shards;
     private final TierStore store;
+    private final TierAudit audit;
     private final BrokerPlatform platform;
     private final ExecutorService threads;
     private final boolean hasMasterKey;
@@ -82,6 +83,7 @@ final class SegmentUploader {
     SegmentUploader(
             Shards shards,
             TierStore store,
+            TierAudit audit,
             BrokerPlatform platform,
             ExecutorService threads,
             boolean hasMasterKey,
@@ -89,6 +91,7 @@ final class SegmentUploader {
             BackgroundTask task) {
         this.shards = shards;
         this.store = store;
+        this.audit = audit;
         this.platform = platform;
         this.threads = threads;
         this.hasMasterKey = hasMasterKey;
@@ -120,6 +123,9 @@ final class SegmentUploader {
             }
             turns.add(
                     Map.entry(log, pending.stream().limit(SEGMENTS_PER_RUN_MAX).iterator()));
+        }
+        if (oldest.stream().anyMatch(due -> mayUpload(due.getKey()))) {
+            audit.checkBeforeUpload();
         }
         upload(turns);
         oldest.forEach(due -> reportIfSkipped(due.getKey(), due.getValue()));

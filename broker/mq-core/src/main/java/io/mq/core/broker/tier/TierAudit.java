@@ -1,11 +1,11 @@
 package io.mq.core.broker.tier;
 
+import io.mq.core.broker.shard.Shards;
 import io.mq.core.message.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.objectstore.StoredObject;
-import io.mq.core.state.StateView;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.cache.SegmentCache;
@@ -29,7 +29,7 @@ public final class TierAudit {
     private static final String ADVICE =
             "check that mq.store.url names the same store on every node, and that nothing else changes it. If the objects are gone for good, trim their partitions past them, which also deletes all earlier messages";
 
-    private final StateView state;
+    private final Shards shards;
     private final TierStore store;
     private final StoreWriters writers;
     private final Map<TieredSegment, Finding> suspects = new ConcurrentHashMap<>();
@@ -41,6 +41,9 @@ public final class TierAudit {
     /** The value of {@link StoreWriters#replacements} when the store last had all objects. */
     private volatile long clearedReplacements;
 
+    /** The value of {@link StoreWriters#replacements} at the last complete check, or -1 before the first. */
+    private volatile long checkedReplacements = -1;
+
     /** @param isLost whether the object is known to be missing or corrupt, as opposed to unreachable */
     private record Finding(String cause, boolean isLost) {}
 
@@ -50,8 +53,8 @@ public final class TierAudit {
         CORRUPT
     }
 
-    TierAudit(StateView state, TierStore store, StoreWriters writers) {
-        this.state = state;
+    TierAudit(Shards shards, TierStore store, StoreWriters writers) {
+        this.shards = shards;
         this.store = store;
         this.writers = writers;
     }
@@ -61,13 +64,23 @@ public final class TierAudit {
         soundListener = listener;
     }
 
+    /** Checks a store that this node has not checked yet. After an upload, a wrong store would look like the right one with some objects lost. */
+    void checkBeforeUpload() throws IOException {
+        writers.readMarkers();
+        if (checkedReplacements != writers.replacements()) {
+            checkListing();
+        }
+    }
+
     /** Compares the store's listing with the state. */
-    void checkListing() throws IOException {
+    synchronized void checkListing() throws IOException {
+        // An outdated state lists objects that the leader has deleted, which would look like the wrong store.
+        shards.caughtUp().join();
         boolean isIncomplete = writers.readMarkers().contains(StoreWriters.INCOMPLETE);
         long replacements = writers.replacements();
         // Only a segment that is in the state both before and after the listing must appear in it.
         Set<TieredSegment> missing = new HashSet<>();
-        state.logs().forEach(log -> missing.addAll(log.tier().segments()));
+        shards.state().logs().forEach(log -> missing.addAll(log.tier().segments()));
         missing.removeIf(segment -> segment.isSkipped() && findTier(segment).isEmpty());
         int expected = missing.size();
         if (expected > 0) {
@@ -90,6 +103,7 @@ public final class TierAudit {
         if (isIncomplete ? missing.isEmpty() : !isRightStore && !missing.isEmpty()) {
             writers.setIncomplete(!isIncomplete);
         }
+        checkedReplacements = replacements;
     }
 
     private boolean isTrusted() {
@@ -169,7 +183,8 @@ public final class TierAudit {
 
     /** Returns empty if the segment has expired or its topic is deleted. */
     Optional<LogTier> findTier(TieredSegment segment) {
-        return state.log(segment.partition())
+        return shards.state()
+                .log(segment.partition())
                 .map(SegmentLog::tier)
                 .filter(tier -> tier.find(segment.endOffset() - 1).isPresent());
     }

@@ -349,6 +349,7 @@ public final class TierRepair {
     private boolean tryUpload(TieredSegment segment, ObjectStore.Content content, String source)
             throws ObjectStoreException {
         try {
+            audit.checkBeforeUpload();
             store.upload(segment, content);
             LOG.log(Level.WARNING, "Uploaded the lost object {0} again from {1}", segment.objectName(), source);
             return audit.tryVerify(segment);

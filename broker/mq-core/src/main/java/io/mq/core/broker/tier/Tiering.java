@@ -105,7 +105,7 @@ public final class Tiering implements Closeable, CopySearch {
     private Connected connect(ObjectStore objects) {
         TierStore store = new TierStore(objects, shards.catalog().state().store()::historyId, platform.nanoClock());
         StoreWriters writers = new StoreWriters(objects, shards);
-        TierAudit audit = new TierAudit(shards.state(), store, writers);
+        TierAudit audit = new TierAudit(shards, store, writers);
         shards.deletions().holdStoreWhile(writers::conflict);
         TierRepair repair = new TierRepair(shards, store, audit, writers, config, platform);
         SegmentCache cache = new SegmentCache(
@@ -149,6 +149,7 @@ public final class Tiering implements Closeable, CopySearch {
         SegmentUploader uploader = new SegmentUploader(
                 shards,
                 parts.store,
+                parts.checked.audit,
                 platform,
                 uploads,
                 config.keyring.masterKeyId().isPresent(),
@@ -178,8 +179,6 @@ public final class Tiering implements Closeable, CopySearch {
                 && parts.store.hasHistory()
                 && (sum(shards.all(), LogTier::count) > 0
                         || parts.checked.writers.conflict().isPresent())) {
-            // An outdated state lists objects that the leader has deleted, which would look like the wrong store.
-            shards.caughtUp().join();
             parts.checked.audit.checkListing();
             nextCheckNanos = now + config.checkInterval.toNanos();
         }

@@ -15,6 +15,7 @@ import io.mq.core.file.NumberedFile;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
+import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.queue.admin.DiscardRequest;
 import io.mq.core.queue.admin.FailureFilter;
 import io.mq.core.queue.admin.ListedMessage;
@@ -365,6 +366,33 @@ class ColdQueueReadsTest extends ColdTopicFixture {
         eventually(
                 () -> assertThat(broker().topics().describe(TOPIC).messages()).isZero());
         assertThat(count(DeliveryState.PARKED)).isEqualTo(MESSAGES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void wrongStoreIsMarkedBeforeItGetsAnObject(boolean isRestarted) throws IOException {
+        evict(TOPIC);
+        List<String> written = new CopyOnWriteArrayList<>();
+        store.hook = (method, key) -> {
+            // The periodic check must not be the one that notices.
+            if (Thread.currentThread().getName().startsWith("mq-tier-audit")) {
+                throw new ObjectStoreException("unreachable");
+            }
+            if (method.equals("put") && (key.contains("/tier/") || key.endsWith("/incomplete"))) {
+                written.add(key);
+            }
+        };
+        store.objects.clear();
+        if (isRestarted) {
+            fixture.restart();
+        }
+
+        for (int i = 0; i < 4; i++) {
+            fixture.publish(TOPIC, 0, "x".repeat(20_000));
+        }
+
+        eventually(() -> assertThat(written).anyMatch(key -> key.contains("/tier/")));
+        assertThat(written.get(0)).endsWith("/incomplete");
     }
 
     @Test
