@@ -163,8 +163,7 @@ public final class ChaosRun extends Campaign<ChaosReport> {
             server.kill();
             connection.close();
             for (Thread client : clients) {
-                // After the kill, a consumer can wait forever for the end of its cancelled gRPC stream.
-                client.join(STOP_TIMEOUT.toMillis());
+                client.join();
             }
         }
         progress.printf(
@@ -193,7 +192,6 @@ public final class ChaosRun extends Campaign<ChaosReport> {
         for (Client client : workload.clients()) {
             Thread thread =
                     new Thread(() -> client.use(connection), client.getClass().getSimpleName());
-            thread.setDaemon(true);
             thread.start();
             threads.add(thread);
         }

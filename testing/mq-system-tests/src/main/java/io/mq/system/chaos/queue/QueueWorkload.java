@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
@@ -113,18 +112,8 @@ public final class QueueWorkload extends ReadBackWorkload {
 
     @Override
     public void awaitWork(Findings findings) {
-        long before = acks.progressCount();
-        long end = System.nanoTime() + STALL_TIMEOUT.toNanos();
-        while (acks.progressCount() < before + ACKS_BEFORE_A_KILL) {
-            if (System.nanoTime() > end) {
-                findings.lost(
-                        1,
-                        "too few acks were confirmed within %s; failed calls: %s"
-                                .formatted(STALL_TIMEOUT, failedCalls));
-                return;
-            }
-            LockSupport.parkNanos(POLL.toNanos());
-        }
+        long goal = acks.progressCount() + ACKS_BEFORE_A_KILL;
+        findings.await(() -> acks.progressCount() >= goal, POLL, STALL_TIMEOUT, "too few acks were confirmed");
     }
 
     @Override

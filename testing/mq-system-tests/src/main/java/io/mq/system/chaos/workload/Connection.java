@@ -5,8 +5,15 @@ import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
 import io.mq.testkit.process.Login;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.Closeable;
 import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /** A client's gRPC connection to one server address. */
@@ -14,6 +21,14 @@ public final class Connection implements Closeable {
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
+
+    // A stream with unread messages outlives a broken connection, even if it is cancelled, and needs these threads
+    // until it is read to its end. gRPC stops its default threads a second after the last channel has terminated,
+    // which would leave the reader waiting forever.
+    private static final EventLoopGroup LOOPS =
+            new MultiThreadIoEventLoopGroup(new DefaultThreadFactory("chaos-loop", true), NioIoHandler.newFactory());
+    private static final Executor CALLBACKS =
+            Executors.newCachedThreadPool(new DefaultThreadFactory("chaos-callback", true));
 
     private final ManagedChannel channel;
     private final Duration deadline;
@@ -25,8 +40,12 @@ public final class Connection implements Closeable {
     /** Creates a connection whose {@link #blocking()} calls have the given deadline. */
     Connection(String address, Login login, Duration deadline) {
         this.deadline = deadline;
-        channel =
-                login.channel(address).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
+        channel = login.channel(address)
+                .eventLoopGroup(LOOPS)
+                .channelType(NioSocketChannel.class)
+                .executor(CALLBACKS)
+                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .build();
     }
 
     /** Returns a blocking stub with a deadline. */
