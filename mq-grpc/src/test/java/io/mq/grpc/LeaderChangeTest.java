@@ -6,6 +6,10 @@ import static io.mq.grpc.ServerFixture.TIMEOUT_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.util.concurrent.Futures;
+import io.grpc.ConnectivityState;
+import io.grpc.InternalChannelz;
+import io.grpc.InternalChannelz.ChannelStats;
 import io.grpc.Metadata;
 import io.grpc.Status.Code;
 import io.grpc.stub.MetadataUtils;
@@ -19,8 +23,10 @@ import io.mq.proto.PingRequest;
 import io.mq.proto.PublishResponse;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -204,6 +210,42 @@ class LeaderChangeTest {
                     .hasText("'n1'", "outcome of the call is unknown");
             assertThatEnd(frames.awaitFailure()).hasCode(Code.UNAVAILABLE).hasText("outcome of the call is unknown");
         }
+    }
+
+    /** gRPC frees a call's buffers when it closes the call, which is also when it counts the call as failed. */
+    @Test
+    void callToLostLeaderIsClosedDespiteUnreadResponses() throws Exception {
+        other.fill("t", 100, 128 << 10);
+        FreezableProxy proxy = FreezableProxy.to(other.address());
+        InetSocketAddress leader = proxy.address();
+        SubscribeClient stalled;
+        try (proxy) {
+            leadership.leads("n1", leader);
+            stalled = SubscribeClient.notReading(
+                    MessageQueueServiceGrpc.newStub(node.newChannel()), Requests.reader("t"));
+            awaitForwardingStalled();
+        }
+        await().until(() -> channelTo(leader).state != ConnectivityState.READY);
+
+        stalled.cancel();
+
+        await().until(() -> channelTo(leader), channel -> channel.callsFailed == channel.callsStarted);
+    }
+
+    private void awaitForwardingStalled() {
+        AtomicLong last = new AtomicLong();
+        await().pollInterval(Duration.ofMillis(500)).until(() -> {
+            long bytes = node.broker().status().counters().forwarded().bytes();
+            return last.getAndSet(bytes) == bytes && bytes > 128 << 10;
+        });
+    }
+
+    private static ChannelStats channelTo(InetSocketAddress address) {
+        return InternalChannelz.instance().getRootChannels(0, 10_000).channels.stream()
+                .map(channel -> Futures.getUnchecked(channel.getStats()))
+                .filter(channel -> channel.target.endsWith(":" + address.getPort()))
+                .reduce((older, newer) -> newer)
+                .orElseThrow();
     }
 
     @Test

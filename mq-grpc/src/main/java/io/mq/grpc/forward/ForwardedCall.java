@@ -215,7 +215,11 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
             return;
         }
         ClientCall<?, ?> call = outgoing.call;
-        Runnable cancel = () -> call.cancel("the original call has ended", null);
+        Runnable cancel = () -> {
+            call.cancel("the original call has ended", null);
+            // gRPC ignores the cancellation if the connection is lost. Only reading then frees the buffered responses.
+            call.request(Integer.MAX_VALUE);
+        };
         // gRPC reports the end of a connection before it cancels the calls.
         if (holdsLeases && !peer.hasClosed()) {
             detach();
