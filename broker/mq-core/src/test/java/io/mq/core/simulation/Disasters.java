@@ -145,10 +145,16 @@ final class Disasters {
                 .forEach(lost -> world.findTopic(lost.group(1))
                         .ifPresent(topic ->
                                 topic.lostEnd(Integer.parseInt(lost.group(2)), Long.parseLong(lost.group(3)))));
-        if (isStateLost) {
-            world.topics.forEach(topic -> topic.lostState(Pattern.compile(topic + "/.*copied from the journal")
+        for (ModelTopic topic : world.topics) {
+            boolean hasCopies = Pattern.compile(topic + "/.*copied from the journal")
                     .matcher(report)
-                    .find()));
+                    .find();
+            if (hasCopies) {
+                topic.messages().forEach(ModelMessage::mayBeCopiedFromJournal);
+            }
+            if (isStateLost) {
+                topic.lostState(hasCopies);
+            }
         }
         resumeService("a recovered node does not start", reported);
     }

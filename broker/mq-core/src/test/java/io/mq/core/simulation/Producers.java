@@ -6,6 +6,7 @@ import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Due;
+import io.mq.core.simulation.model.ModelMessage;
 import io.mq.core.simulation.model.ModelMessage.Presence;
 import io.mq.core.simulation.model.ModelTopic;
 import io.mq.core.simulation.model.Violation;
@@ -170,6 +171,7 @@ final class Producers {
             RecordBatch stamped =
                     isKafka && id % 3 != 0 ? VerbatimBatches.of(batch.draft.batch()) : batch.draft.batch();
             stamped.stampProducer(id, withEpoch, batch.sequence);
+            batch.draft.messages().forEach(ModelMessage::sent);
             usedMillisMin = Math.min(usedMillisMin, world.clock.millis());
             return world.call(
                     "producer " + id + " sends " + batch + " in epoch " + withEpoch,

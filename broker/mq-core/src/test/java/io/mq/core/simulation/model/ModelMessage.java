@@ -58,6 +58,9 @@ public final class ModelMessage {
     /** The append time at {@link #offset}, if a client has seen it. */
     private OptionalLong appendMillis = OptionalLong.empty();
 
+    /** How often an idempotent producer has sent it. */
+    private int sends;
+
     /** The shortest time to live that has applied. A queue keeps it even if the topic's setting changes. */
     long ttlMillisMin;
 
@@ -137,6 +140,17 @@ public final class ModelMessage {
         if (offset != NO_OFFSET && !mayBeDuplicated) {
             Violation.require(appendMillis.orElse(millis) == millis, "an append time has changed", this);
             appendMillis = OptionalLong.of(millis);
+        }
+    }
+
+    public void sent() {
+        sends++;
+    }
+
+    /** Records that recovery may have copied it from the journal, which may have had only a retry with another time. */
+    public void mayBeCopiedFromJournal() {
+        if (sends > 1) {
+            appendMillis = OptionalLong.empty();
         }
     }
 
