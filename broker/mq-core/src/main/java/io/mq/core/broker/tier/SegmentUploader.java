@@ -124,9 +124,6 @@ final class SegmentUploader {
             turns.add(
                     Map.entry(log, pending.stream().limit(SEGMENTS_PER_RUN_MAX).iterator()));
         }
-        if (oldest.stream().anyMatch(due -> mayUpload(due.getKey()))) {
-            audit.checkBeforeUpload();
-        }
         upload(turns);
         oldest.forEach(due -> reportIfSkipped(due.getKey(), due.getValue()));
     }
@@ -163,6 +160,7 @@ final class SegmentUploader {
 
     private void upload(Deque<Map.Entry<TieredLog, Iterator<Pending>>> turns) throws IOException {
         Deque<Upload> running = new ArrayDeque<>();
+        boolean isStoreChecked = false;
         try {
             while (!threads.isShutdown() && !(turns.isEmpty() && running.isEmpty())) {
                 if (turns.isEmpty() || running.size() == UPLOADS_MAX) {
@@ -176,6 +174,10 @@ final class SegmentUploader {
                 TieredLog log = turn.getKey();
                 Pending next = turn.getValue().hasNext() ? turn.getValue().next() : null;
                 if (next != null && mayUpload(log) && !awaitsEncryption(log, next)) {
+                    if (!isStoreChecked) {
+                        audit.checkBeforeUpload();
+                        isStoreChecked = true;
+                    }
                     running.add(new Upload(log, CompletableFuture.supplyAsync(() -> upload(log, next), threads)));
                     turns.add(turn);
                 }

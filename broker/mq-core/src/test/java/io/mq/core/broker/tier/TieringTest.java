@@ -482,13 +482,17 @@ class TieringTest {
     }
 
     @Test
-    void uploadThatKeepsWaitingForEncryptionIsReported() throws IOException {
+    void uploadThatKeepsWaitingForEncryptionIsReportedAndDoesNotPollTheStore() throws IOException {
         fixture.set("mq.encryption.master-key", KEYS)
                 .set("mq.encryption.bytes-per-second", "0")
                 .restart();
         CompletableFuture<Void> reached = new CompletableFuture<>();
         CompletableFuture<Void> released = new CompletableFuture<>();
+        List<String> uploaderCalls = new CopyOnWriteArrayList<>();
         store.hook = (method, key) -> {
+            if (Thread.currentThread().getName().startsWith("mq-tier-upload")) {
+                uploaderCalls.add(method + " " + key);
+            }
             if (method.equals("put") && !key.startsWith("writers/")) {
                 reached.complete(null);
                 released.join();
@@ -507,6 +511,7 @@ class TieringTest {
                         .toString()
                         .contains("topic 't', partition 0: the segment at offset 0 must be encrypted first");
             });
+            assertThat(uploaderCalls).isEmpty();
         } finally {
             released.complete(null);
         }
