@@ -41,7 +41,7 @@ public final class TierAudit {
     /** The value of {@link StoreWriters#replacements} when the store last had all objects. */
     private volatile long clearedReplacements;
 
-    /** The value of {@link StoreWriters#replacements} at the last complete check, or -1 before the first. */
+    /** The value of {@link StoreWriters#replacements} at the last check that allows uploads, or -1 before the first. */
     private volatile long checkedReplacements = -1;
 
     /** @param isLost whether the object is known to be missing or corrupt, as opposed to unreachable */
@@ -67,9 +67,24 @@ public final class TierAudit {
     /** Checks a store that this node has not checked yet. After an upload, a wrong store would look like the right one with some objects lost. */
     void checkBeforeUpload() throws IOException {
         writers.readMarkers();
-        if (checkedReplacements != writers.replacements()) {
+        long replacements = writers.replacements();
+        if (checkedReplacements == replacements) {
+            return;
+        }
+        // The full check needs every shard. A store that already has a known object looks the same after an upload.
+        if (!shards.availability().avoided().isEmpty() && hasKnownObject()) {
+            checkedReplacements = replacements;
+        } else {
             checkListing();
         }
+    }
+
+    private boolean hasKnownObject() throws IOException {
+        Set<TieredSegment> unlisted = new HashSet<>();
+        shards.state().logs().forEach(log -> unlisted.addAll(log.tier().segments()));
+        int known = unlisted.size();
+        store.list(unlisted::remove);
+        return unlisted.size() < known;
     }
 
     /** Compares the store's listing with the state. */
