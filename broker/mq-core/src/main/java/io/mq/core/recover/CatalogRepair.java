@@ -16,6 +16,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
 import io.mq.core.offline.OfflineContext;
+import io.mq.core.state.ShardState;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;
@@ -23,6 +24,7 @@ import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,8 +71,8 @@ final class CatalogRepair {
         this.report = report;
     }
 
-    /** Gives every shard the same topics, and returns the next topic id. */
-    int run(Set<PartitionId> tiered) throws IOException {
+    /** Gives every shard the same topics, as far as their ids are known. */
+    void run(Set<PartitionId> tiered) throws IOException {
         StateImage catalog = shards.get(0).image();
         // The first source of a topic decides its settings, so complete shards come first.
         for (ShardDraft shard : shards.stream()
@@ -100,7 +102,6 @@ final class CatalogRepair {
                 .removeIf(id -> deleted.contains(id)
                         || (id < catalog.nextTopicId()
                                 && !catalog.rows(Catalog.TOPICS).containsKey(id)));
-        addEmptyTopics();
         // Of two topics with the same name, the older one was deleted.
         Set<String> names = new HashSet<>();
         topics.descendingMap().values().removeIf(topic -> !names.add(topic.name()));
@@ -112,7 +113,6 @@ final class CatalogRepair {
         for (ShardDraft shard : shards) {
             update(shard);
         }
-        return nextTopicId;
     }
 
     private void add(Topic topic) {
@@ -214,24 +214,45 @@ final class CatalogRepair {
                         topic.config().with(alter.change())));
     }
 
-    /** Adds the topics that were created after the gap in the journal and have no directory. */
-    private void addEmptyTopics() throws IOException {
-        // The original ids of these topics are unknown. Assign ids above those of deleted topics and topic keys.
+    /**
+     * Adds the topics that were created after the gap in the journal and have no directory. Returns the next topic id.
+     *
+     * <p>Their original ids are unknown, so this must follow the repair of the shards. For example, the gap holds the
+     * creation of topic 2, which stayed empty. Stranded commands create topic 3, and a schedule for topic 2. The former
+     * topic 3 now gets id 2, and must not get the schedule with it.
+     */
+    int addEmptyTopics() throws IOException {
         nextTopicId = Stream.concat(deleted.stream(), keys.values().stream().map(TopicKey::topicId))
                 .map(id -> id + 1)
                 .reduce(nextTopicId, Math::max);
+        List<Topic> empty = new ArrayList<>();
         shards.get(0).forEachStranded(new CommandCases().on(CreateTopicCommand.class, create -> {
                     if (find(create.name()).isEmpty()) {
-                        add(new Topic(
+                        Topic topic = new Topic(
                                 nextTopicId++,
                                 create.name(),
                                 create.partitions(),
                                 create.config(),
                                 create.segmentBytes(),
                                 create.createdAt(),
-                                create.shards()));
+                                create.shards());
+                        add(topic);
+                        empty.add(topic);
+                        report.emptyTopicRebuilt(topic);
                     }
                 }));
+        if (!empty.isEmpty()) {
+            for (ShardDraft shard : shards) {
+                shard.change(state -> put(empty, shard, state));
+            }
+        }
+        return nextTopicId;
+    }
+
+    private static void put(Collection<Topic> topics, ShardDraft shard, ShardState state) {
+        topics.stream()
+                .filter(topic -> shard.number() == 0 || topic.shards() > 1)
+                .forEach(topic -> ShardDraft.apply(state, new PutTopicCommand(topic, true)));
     }
 
     private void update(ShardDraft shard) throws IOException {
@@ -241,9 +262,7 @@ final class CatalogRepair {
             state.catalog().topics().stream()
                     .filter(topic -> !topics.containsKey(topic.id()))
                     .forEach(topic -> ShardDraft.apply(state, new DeleteTopicCommand(topic.id())));
-            topics.values().stream()
-                    .filter(topic -> shard.number() == 0 || topic.shards() > 1)
-                    .forEach(topic -> ShardDraft.apply(state, new PutTopicCommand(topic, true)));
+            put(topics.values(), shard, state);
             if (!shard.isComplete()) {
                 keys.values().forEach(key -> ShardDraft.apply(state, new AddTopicKeyCommand(key)));
             }

@@ -74,9 +74,9 @@ final class RecoveryPlanner {
             report.found(
                     "No object store is used. If the node had one, give its --store-url, because snapshots and tiered segments reduce the loss.");
         }
-        int nextTopicId = new CatalogRepair(shards, context, report).run(isComplete ? Set.of() : objects.keySet());
+        CatalogRepair catalog = new CatalogRepair(shards, context, report);
+        catalog.run(isComplete ? Set.of() : objects.keySet());
         List<Path> copied = new ArrayList<>(List.of(root.resolve("node.properties")));
-        List<StateImage> images = new ArrayList<>();
         Map<String, Path> uploads = new TreeMap<>();
         SegmentCopies copies = new SegmentCopies(context.disk(), disk, history, report);
         for (ShardDraft shard : shards) {
@@ -84,8 +84,10 @@ final class RecoveryPlanner {
             ShardRepair repair = new ShardRepair(disk, shard, copies, report);
             copied.addAll(repair.run(objects));
             repair.forEachUpload((name, file) -> uploads.put(name, root.relativize(file)));
-            images.add(shard.finish(nextTopicId));
         }
+        int nextTopicId = catalog.addEmptyTopics();
+        List<StateImage> images =
+                shards.stream().map(shard -> shard.finish(nextTopicId)).toList();
         boolean isProtected = checkProtection();
         return new RecoveryPlan(
                 report.render(images),

@@ -57,6 +57,13 @@ final class RecoveryReport {
         }
     }
 
+    void emptyTopicRebuilt(Topic topic) {
+        topicRebuilt(topic, true);
+        todo(
+                "Declare any schedules and group offsets of topic '%s' again. It is empty, and the journal does not tell which belong to it."
+                        .formatted(topic.name()));
+    }
+
     void topicRebuilt(Topic topic, boolean hasSettings) {
         if (hasSettings) {
             found("Topic '%s' is missing from the catalog, and is taken from another shard or the journal."

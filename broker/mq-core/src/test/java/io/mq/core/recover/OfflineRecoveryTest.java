@@ -16,6 +16,7 @@ import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
+import io.mq.core.broker.schedule.ScheduleRequest;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.transaction.RequestId;
 import io.mq.core.broker.transaction.TransactionOperations;
@@ -35,7 +36,10 @@ import io.mq.core.message.Claim;
 import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
+import io.mq.core.message.MissedPolicy;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.ScheduleOwner;
+import io.mq.core.message.Timing;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.objectstore.History;
@@ -300,6 +304,29 @@ class OfflineRecoveryTest {
         await().atMost(SOON)
                 .untilAsserted(
                         () -> assertThat(read("orders", 0)).containsExactly("first", "same", "same", "same", "later"));
+    }
+
+    @Test
+    void emptyTopicDoesNotInheritTheScheduleOfALostTopic() throws IOException {
+        start();
+        node.create("lost", 1);
+        restart();
+        node.create("empty", 1);
+        var request = new ScheduleRequest(
+                "lost", "daily", Timing.every(Duration.ofDays(1)), MissedPolicy.ONE, record("tick"));
+        node.broker().schedules().declare(request, new ScheduleOwner("", "")).join();
+        crash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+
+        assertThat(recover()).contains("Declare any schedules and group offsets of topic 'empty' again");
+
+        assertThatThrownBy(() -> node.broker()
+                        .schedules()
+                        .get("empty", "daily", owner -> true)
+                        .join())
+                .hasMessageContaining("has no schedule 'daily'");
+        node.publish("empty", "first");
+        assertThat(read("empty", 0)).containsExactly("first");
     }
 
     private void makeUnreadable(StateTable<?, ?> table) {
