@@ -17,8 +17,12 @@ record HttpAddress(String host, int port) {
 
     /** Returns the base URL for a client on this machine. */
     String url(boolean hasTls) {
+        return (hasTls ? "https://" : "http://") + forLocalClient();
+    }
+
+    /** Returns the host and port that a client on this machine connects to. */
+    String forLocalClient() {
         String reachable = host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") ? "127.0.0.1" : host;
-        return (hasTls ? "https://" : "http://") + (reachable.contains(":") ? "[" + reachable + "]" : reachable) + ":"
-                + port;
+        return (reachable.contains(":") ? "[" + reachable + "]" : reachable) + ":" + port;
     }
 }

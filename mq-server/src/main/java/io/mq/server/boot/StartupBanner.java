@@ -22,7 +22,7 @@ final class StartupBanner {
         boolean isSigningIn = StartupReport.find("sign-in").isPresent();
         String url = http.url(hasTls);
         String grpc = StartupReport.find("grpc").orElseThrow();
-        String first = grpc.split(", ")[0];
+        String first = HttpAddress.parse(grpc.split(", ")[0]).forLocalClient();
         out.printf("mq %s is ready after %.1f s%n%n", version, startTime.toMillis() / 1000.0);
         line(out, "gRPC", grpc);
         StartupReport.find("kafka").ifPresent(address -> line(out, "Kafka", address));
@@ -44,7 +44,7 @@ final class StartupBanner {
 
                 Press Ctrl-C to stop the node.
                 """,
-                first.contains("::1") ? first.replace("[::1]", "'[::1]").concat("'") : first,
+                first.startsWith("[") ? "'" + first + "'" : first,
                 url,
                 (hasTls ? "-cacert " + authority() : "-plaintext") + (isSigningIn ? GRPC_USER : ""),
                 (hasTls ? "--cacert " + authority() + " " : "") + (isSigningIn ? "-u USER " : ""));
