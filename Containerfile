@@ -16,9 +16,10 @@ RUN sh packaging/container/assemble /opt/mq
 
 FROM $BASE_IMAGE
 RUN command -v curl || { apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*; }
+# OpenShift runs the image as an arbitrary user in group 0.
 RUN groupadd --gid 10001 mq && \
     useradd --uid 10001 --gid mq --home-dir /var/lib/mq --no-create-home --no-log-init mq && \
-    install -d -o mq -g mq /var/lib/mq && \
+    install -d -o mq -g 0 -m 775 /var/lib/mq && \
     ln -s /opt/mq/bin/mq /usr/local/bin/mq
 COPY --from=build /opt/mq /opt/mq
 

@@ -11,7 +11,7 @@ x-node: &node
     interval: 5s
     timeout: 10s
     start_period: 5m
-  mem_limit: 1g
+  mem_limit: 2g
   restart: unless-stopped
   stop_grace_period: 30s
   init: true

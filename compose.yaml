@@ -24,8 +24,8 @@ services:
       interval: 5s
       timeout: 10s
       start_period: 5m
-    # The heap gets a third.
-    mem_limit: 1g
+    # The heap gets a third. Commands that run in the container count too.
+    mem_limit: 2g
     restart: unless-stopped
     stop_grace_period: 30s
     init: true

@@ -70,6 +70,16 @@ class ContainerFilesTest {
                 .isRegularFile();
     }
 
+    /** The rule is in docs/how-to/run-a-node.md. */
+    @ParameterizedTest
+    @MethodSource("services")
+    void memoryLimitHoldsTwiceTheHeapAndTheJvm(JsonNode service) {
+        int limitMib = Integer.parseInt(service.get("mem_limit").asText().replace("g", "")) * 1024;
+        int heapMib = limitMib / 3;
+
+        assertThat(limitMib).isGreaterThanOrEqualTo(2 * heapMib + 512);
+    }
+
     @Test
     void clusterNodesFindEachOtherByServiceNameAndShareNothing() throws IOException {
         JsonNode services = servicesOf("compose.cluster.yaml");
