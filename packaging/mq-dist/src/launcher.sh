@@ -60,14 +60,31 @@ find_java() {
     fi
 }
 
+# has_collector [OPTIONS]: whether the environment or these options choose one. Java refuses to start with two.
+has_collector() {
+    case "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} ${1:-}" in
+    *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) return 0 ;;
+    esac
+    return 1
+}
+
+# exec_java COLLECTOR JAVA_ARGUMENT...: becomes Java, with that collector unless the environment chooses one.
+exec_java() {
+    if has_collector; then shift; fi
+    exec "$java" "$@"
+}
+
 # Sets $archive, the file from which the command line's classes load fastest. It fits one Java and one set of jars, and
 # is made in the background: a command never waits for it, and runs without it where nothing can be cached.
+# Also sets $own_cache, if that directory belongs to this user.
 find_class_archive() {
     archive=
+    own_cache=
     [ -d "$cache" ] || (umask 077 && mkdir -p "$cache") 2>/dev/null || return 0
     # An archive is code, so root must not take one from the home of whoever called sudo.
     # shellcheck disable=SC3067 # Every sh has -O.
     [ -O "$cache" ] && [ -w "$cache" ] || return 0
+    own_cache=$cache
     key=$(echo "$real_java $cli_jar" | cksum)
     archive=$cache/classes-${key%% *}.jsa
     attempt=$archive.attempt
@@ -98,9 +115,7 @@ choose_sizing() {
     percent=${percent:-${1:-}}
     sizing=${percent:+-XX:MaxRAMPercentage=$percent}
 
-    # Java refuses to start with two collectors.
-    chosen="$environment ${_JAVA_OPTIONS:-} $(sed 's/#.*//' "$jvm_options" 2>/dev/null || true)"
-    if printf '%s\n' "$chosen" | grep -Eq '\+Use(Serial|Parallel|G1|Z|Shenandoah)GC'; then
+    if has_collector "$(sed 's/#.*//' "$jvm_options" 2>/dev/null || true)"; then
         return
     fi
     # Not G1, with which an idle node takes about 70 MiB more.
@@ -126,16 +141,16 @@ server() {
 }
 
 secure() {
-    exec "$java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$server_jar" secure "$@"
+    exec_java -XX:+UseSerialGC -Xms8m -Xmx64m -XX:TieredStopAtLevel=1 -jar "$server_jar" secure "$@"
 }
 
 inspect() {
-    exec "$java" -XX:MaxRAMPercentage=33.4 -XX:+UseSerialGC -jar "$server_jar" inspect "$@"
+    exec_java -XX:+UseSerialGC -XX:MaxRAMPercentage=33.4 -jar "$server_jar" inspect "$@"
 }
 
 # offline COMMAND ARGUMENT...: runs a command that loads a node's whole state while the node is stopped.
 offline() {
-    exec "$java" -XX:MaxRAMPercentage=60 -XX:+UseSerialGC -jar "$server_jar" "$@"
+    exec_java -XX:+UseSerialGC -XX:MaxRAMPercentage=60 -jar "$server_jar" "$@"
 }
 
 # is_offline ARGUMENT...: whether the command works on files or the object store, instead of calling a node.
@@ -151,21 +166,23 @@ is_offline() {
     return 1
 }
 
-# with_servers JAVA_ARGUMENT...: becomes a program that starts nodes of its own, as server does.
+# with_servers COLLECTOR JAVA_ARGUMENT...: becomes a program that starts nodes of its own, as server does.
 with_servers() {
     choose_sizing
-    exec "$java" -Dmq.system.server-jar="$server_jar" -Dmq.system.server-jvm="${MQ_JAVA_OPTS:-$sizing @$jvm_options}" "$@"
+    collector=$1
+    shift
+    exec_java "$collector" -Dmq.system.server-jar="$server_jar" -Dmq.system.server-jvm="${MQ_JAVA_OPTS:-$sizing @$jvm_options}" "$@"
 }
 
 bench() {
     if [ -t 2 ]; then is_terminal=true; else is_terminal=false; fi
-    with_servers -Xms1g -Xmx1g -XX:+UseParallelGC -Dmq.bench.kafka-lib="$kafka_lib" \
+    with_servers -XX:+UseParallelGC -Xms1g -Xmx1g -Dmq.bench.kafka-lib="$kafka_lib" \
         -Dmq.bench.artemis-lib="$artemis_lib" -Dmq.bench.terminal="$is_terminal" -jar "$bench_jar" "$@"
 }
 
 chaos() {
     # Its optimizing compiler and its load threads would take the processors from the nodes whose delays it measures.
-    with_servers -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-PrintWarnings \
+    with_servers -XX:+UseSerialGC -Xmx1g -XX:TieredStopAtLevel=1 -XX:-PrintWarnings \
         -XX:ThreadPriorityPolicy=1 -XX:JavaPriority1_To_OSPriority=19 -XX:JavaPriority5_To_OSPriority=10 -jar "$chaos_jar" "$@"
 }
 
@@ -179,9 +196,9 @@ cli() {
     *ANSI_X3.4-1968* | *"Cannot set"*) export LC_ALL=C.UTF-8 ;;
     esac
     find_class_archive
-    exec "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xms64m -Xshare:auto -Xlog:disable \
+    exec_java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xms64m -Xshare:auto -Xlog:disable \
         ${archive:+"-XX:SharedArchiveFile=$archive"} -Dmq.terminals="$terminals" -Dmq.launcher="$commands" \
-        -jar "$cli_jar" "$@"
+        ${own_cache:+"-Dmq.cache=$own_cache"} -jar "$cli_jar" "$@"
 }
 
 # secure_dev DIR: makes certificates for the three nodes and an administrator, where they have none.

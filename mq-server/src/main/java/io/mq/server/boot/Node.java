@@ -1,10 +1,10 @@
 package io.mq.server.boot;
 
 import fish.payara.micro.BootstrapException;
+import io.mq.cli.shell.NativeLibraries;
 import io.mq.server.deploy.LightEar;
 import io.mq.server.deploy.UserArchives;
 import io.mq.server.deploy.WebApplication;
-import io.mq.server.runtime.NativeLibraries;
 import io.mq.server.runtime.RuntimeDirectory;
 import io.mq.server.runtime.StartupFailedException;
 import io.mq.server.runtime.StartupReport;
@@ -53,7 +53,7 @@ public final class Node {
             out.printf("mq %s is starting…%n", version);
             settings.get("warning").lines().forEach(warning -> System.err.println("Warning: " + warning));
             Path domain = directory.domain();
-            NativeLibraries.chooseDirectory(System.getProperties(), domain.resolve("native"), System.err::println);
+            prepareNativeLibraries(domain.resolve("native"));
             ApplicationServer server = boot(directory, domain, http);
             signal.started(Duration.parse(settings.get("mq.shutdown-timeout")));
             deployApplications(server, domain, signal);
@@ -73,6 +73,15 @@ public final class Node {
         }
         signal.requireNoFailure();
         out.println("mq has stopped");
+    }
+
+    /** Only warns, because many nodes need none of them. */
+    private static void prepareNativeLibraries(Path fallback) {
+        if (!NativeLibraries.tryChooseDirectory(System.getProperties(), fallback)) {
+            System.err.printf(
+                    "Warning: TLS between nodes, zstd and Snappy need native libraries, which cannot run from %s or %s; add -Djava.io.tmpdir=DIR to jvm.options, with a writable directory that is not mounted noexec%n",
+                    System.getProperty("java.io.tmpdir"), fallback);
+        }
     }
 
     private ApplicationServer boot(RuntimeDirectory directory, Path domain, HttpAddress http)

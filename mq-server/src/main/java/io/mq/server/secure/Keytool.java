@@ -11,9 +11,11 @@ import java.util.List;
 /** Runs the JDK's {@code keytool} to generate keys and certificates. */
 final class Keytool {
 
-    /** JVM options that suit a short-lived process and select English messages regardless of the user's locale. */
-    private static final List<String> JVM =
-            List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-Xmx64m", "-J-Duser.language=en");
+    /**
+     * JVM options that suit a short-lived process and select English messages regardless of the user's locale. A
+     * collector or heap size could conflict with those in {@code JAVA_TOOL_OPTIONS}.
+     */
+    private static final List<String> JVM = List.of("-J-XX:TieredStopAtLevel=1", "-J-Duser.language=en");
 
     private Keytool() {}
 

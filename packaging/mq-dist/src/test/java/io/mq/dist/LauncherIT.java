@@ -79,6 +79,27 @@ class LauncherIT {
         assertThat(shell.run("MQ_JAVA_OPTS=-Xmx1g usr/bin/mq server")).contains("/data|-Xmx1g|-jar|");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "secure", "inspect", "recover", "bench unary", "chaos"})
+    void commandAddsNoCollectorToThatOfTheEnvironment(String command) throws IOException {
+        assertThat(shell.run("usr/bin/mq " + command)).containsPattern("\\|-XX:\\+Use\\w+GC\\|");
+        assertThat(shell.run("JAVA_TOOL_OPTIONS=-XX:+UseG1GC usr/bin/mq " + command))
+                .doesNotContain("+Use");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.0.0.0:8081, 8081", "'\"0.0.0.0:8081\"', 8081", "'[::]:8081 ', 8081", "'', 8080"})
+    void healthCheckFindsThePortOrNamesTheOneThatItTried(String address, int port) throws IOException {
+        shell.export("MQ_HTTP_ADDR", address);
+        String check = "\"$CHECKOUT/packaging/container/bin/ready\"";
+
+        shell.define("curl", "case $* in *https://127.0.0.1:%d/health/ready) echo 200 ;; esac".formatted(port));
+        assertThat(shell.attempt(check).status()).isZero();
+
+        shell.define("curl", "echo 000");
+        assertThat(shell.attempt(check).output()).contains("127.0.0.1:" + port + ".", "MQ_HTTP_ADDR");
+    }
+
     @Test
     void containerStartsTheServerUnlessGivenACommand() throws IOException {
         shell.run("cp -R \"$CHECKOUT/packaging/container/bin\" usr/share/mq");
@@ -87,6 +108,7 @@ class LauncherIT {
         assertThat(shell.run(entrypoint)).endsWith("/mq-server.jar|");
         assertThat(shell.run(entrypoint + "--node-id=n1")).endsWith("/mq-server.jar|--node-id=n1|");
         assertThat(shell.run(entrypoint + "publish t 'a b'")).endsWith("/mq-cli.jar|publish|t|a b|");
+        assertThat(shell.run(entrypoint + "mq status")).endsWith("/mq-cli.jar|status|");
         assertThat(shell.runExpectingFailure(entrypoint + "bench")).contains("the image leaves out mq bench");
     }
 

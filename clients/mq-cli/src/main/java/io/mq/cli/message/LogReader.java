@@ -114,15 +114,27 @@ public final class LogReader {
         return count > 0;
     }
 
+    /**
+     * Repeats a commit that timed out, so that the reader outlasts an outage as it does while it polls. Even a reader
+     * that must end repeats it once, because this process may have been suspended meanwhile.
+     */
     private void commit(Consumer consumer, Map<TopicPartition, Long> next) {
         if (spec.group().isEmpty()) {
             return;
         }
-        try {
-            consumer.commitSync(next);
-        } catch (MqException e) {
-            if (!IGNORED_COMMIT_ERRORS.contains(e.reason())) {
-                throw e;
+        long startNanos = System.nanoTime();
+        for (boolean isRetry = false; ; isRetry = true) {
+            try {
+                consumer.commitSync(next);
+                return;
+            } catch (MqException e) {
+                if (IGNORED_COMMIT_ERRORS.contains(e.reason())) {
+                    return;
+                }
+                boolean mustEnd = spec.exitsAtEnd() || spec.hasTimedOutSince(startNanos);
+                if (!Grpc.isTimeout(e) || stop.isRequested() || (isRetry && mustEnd)) {
+                    throw e;
+                }
             }
         }
     }

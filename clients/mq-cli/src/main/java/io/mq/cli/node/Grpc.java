@@ -3,8 +3,10 @@ package io.mq.cli.node;
 import io.grpc.Status.Code;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
+import io.mq.cli.shell.NativeLibraries;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -35,6 +37,10 @@ public final class Grpc {
                 .orElse(text);
     }
 
+    public static boolean isTimeout(MqException error) {
+        return error.code() == Code.DEADLINE_EXCEEDED;
+    }
+
     /** Runs {@code work} with a gRPC client that uses the same node and credentials as {@code rest}, then closes it. */
     public static <T> T with(RestClient rest, Function<MqClient, T> work) {
         return with(rest, UnaryOperator.identity(), work);
@@ -44,6 +50,9 @@ public final class Grpc {
     public static <T> T with(RestClient rest, UnaryOperator<MqClient.Builder> options, Function<MqClient, T> work) {
         // Silence the client, which would log stack traces for errors that the command reports in one line.
         Logger.getLogger("").setLevel(Level.SEVERE);
+        // The launcher names a private directory, if it has one.
+        String cache = System.getProperty("mq.cache", System.getProperty("java.io.tmpdir"));
+        boolean allowsNativeLibraries = NativeLibraries.tryChooseDirectory(System.getProperties(), Path.of(cache));
         Target target = rest.target();
         String address =
                 target.grpc().orElseGet(() -> rest.get(Route.of("endpoints")).text("grpc"));
@@ -65,6 +74,13 @@ public final class Grpc {
                     e.reason().isEmpty()
                             ? "the gRPC call to %s failed: %s; %s".formatted(address, errorMessage(e), advice(e))
                             : errorMessage(e));
+        } catch (LinkageError e) {
+            if (allowsNativeLibraries) {
+                throw e;
+            }
+            throw ExitException.failed(
+                    "these messages need a native compression library, which cannot run from %s; set JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIR, with a writable directory that is not mounted noexec"
+                            .formatted(System.getProperty("java.io.tmpdir")));
         }
     }
 

@@ -95,7 +95,7 @@ class CommandLineIT {
     @Nested
     class Processes extends ProcessTests {
         Processes() {
-            super(plainUrl);
+            super(plainUrl, node.grpcAddress());
         }
     }
 

@@ -3,11 +3,17 @@ package io.mq.system.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.batch.Compression;
 import io.mq.cli.TestShell;
+import io.mq.client.Message;
+import io.mq.client.MqClient;
+import io.mq.client.ProducerConfig;
+import io.mq.system.TcpProxy;
 import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -18,9 +24,11 @@ import org.junit.jupiter.api.Test;
 abstract class ProcessTests extends WithNode {
 
     private final List<ProcessHandle> started = new ArrayList<>();
+    private final String grpcAddress;
 
-    ProcessTests(String url) {
+    ProcessTests(String url, String grpcAddress) {
         super(url);
+        this.grpcAddress = grpcAddress;
     }
 
     /**
@@ -149,6 +157,48 @@ abstract class ProcessTests extends WithNode {
 
         awaitIn("said", "stopped; group '" + name + "' advanced by 1 message");
         assertThat(json("group describe NAME").number("lag")).isZero();
+    }
+
+    @Test
+    void logGroupOutlastsAnOutageDuringItsCommit() throws IOException {
+        topicWith("a\nb\n");
+        run("consume NAME -g NAME -n 1").ok();
+        try (TcpProxy proxy = new TcpProxy(grpcAddress)) {
+            Process consume = bash("exec mq consume NAME -g NAME -n 1 --grpc " + proxy.address()
+                    + " --exec 'cat > out; until [ -e go ]; do sleep 0.1; done'");
+            awaitIn("out", "b");
+
+            proxy.set(TcpProxy.Mode.FROZEN);
+            Files.createFile(file("go"));
+            // A commit times out after 10 s.
+            awaitWithTimeout()
+                    .during(Duration.ofSeconds(12))
+                    .failFast(() -> !consume.isAlive())
+                    .until(() -> true);
+            proxy.set(TcpProxy.Mode.UP);
+
+            awaitExit(consume, 0);
+        }
+    }
+
+    /** {@code /dev/null} stands in for a read-only or noexec directory, which only root can mount. */
+    @Test
+    void zstdWorksWithoutAUsableTemporaryDirectoryOrSaysWhatToDo() throws IOException {
+        String text = "a".repeat(10_000);
+        run("topic create NAME").ok();
+        try (MqClient client = MqClient.forAddresses(List.of(grpcAddress)).build()) {
+            client.producer(ProducerConfig.builder(name)
+                            .compression(Compression.ZSTD)
+                            .build())
+                    .send(Message.of(text))
+                    .join();
+        }
+
+        awaitExit(bash("JVM='-Djava.io.tmpdir=/dev/null -Dmq.cache=.' mq consume NAME -e > out"), 0);
+        assertThat(file("out")).hasContent(text);
+
+        assertThat(awaitExit(bash("JVM=-Djava.io.tmpdir=/dev/null mq consume NAME -e"), 1))
+                .contains("mq: these messages need a native compression library", "-Djava.io.tmpdir=DIR");
     }
 
     @Test

@@ -1,10 +1,8 @@
-package io.mq.server.runtime;
+package io.mq.cli.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,44 +11,40 @@ import org.junit.jupiter.api.io.TempDir;
 class NativeLibrariesTest {
 
     private final Properties system = new Properties();
-    private final List<String> warnings = new ArrayList<>();
 
     @TempDir
     private Path directory;
 
-    private void choose(String temporary, String fallback) {
+    private boolean choose(String temporary, String fallback) {
         system.setProperty("java.io.tmpdir", directory.resolve(temporary).toString());
-        NativeLibraries.chooseDirectory(system, directory.resolve(fallback), warnings::add);
+        return NativeLibraries.tryChooseDirectory(system, directory.resolve(fallback));
     }
 
     @Test
     void usableTemporaryDirectoryChangesNothing() {
-        choose(".", "native");
+        assertThat(choose(".", "native")).isTrue();
 
         assertThat(system).containsOnlyKeys("java.io.tmpdir");
         assertThat(directory).isEmptyDirectory();
-        assertThat(warnings).isEmpty();
     }
 
     @Test
     void librariesUseFallbackUnlessOperatorChoseTheirDirectory() {
         system.setProperty("ZstdTempFolder", "/opt/zstd");
 
-        choose("missing", "native");
+        assertThat(choose("missing", "native")).isTrue();
 
         assertThat(system)
                 .containsEntry(
                         "org.apache.ratis.thirdparty.io.netty.native.workdir",
                         directory.resolve("native").toString())
                 .containsEntry("ZstdTempFolder", "/opt/zstd");
-        assertThat(warnings).isEmpty();
     }
 
     @Test
-    void warnsIfNeitherDirectoryIsUsable() {
-        choose("missing", "missing/native");
+    void failsIfNeitherDirectoryIsUsable() {
+        assertThat(choose("missing", "missing/native")).isFalse();
 
         assertThat(system).containsOnlyKeys("java.io.tmpdir");
-        assertThat(warnings).singleElement().asString().contains("noexec", "-Djava.io.tmpdir=DIR");
     }
 }

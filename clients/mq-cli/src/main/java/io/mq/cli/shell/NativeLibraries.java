@@ -1,11 +1,10 @@
-package io.mq.server.runtime;
+package io.mq.cli.shell;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
-import java.util.function.Consumer;
 
 /** Chooses where native libraries are unpacked, because hardened systems mount the temporary directory noexec. */
 public final class NativeLibraries {
@@ -20,22 +19,19 @@ public final class NativeLibraries {
     private NativeLibraries() {}
 
     /**
-     * Points the libraries at {@code fallback} if they cannot run from the temporary directory. If neither works, only
-     * warns, because many nodes need none of them.
+     * Points the libraries at {@code fallback} if they cannot run from the temporary directory. Returns false if
+     * neither works.
      */
-    public static void chooseDirectory(Properties system, Path fallback, Consumer<String> warnings) {
-        Path temporary = Path.of(system.getProperty("java.io.tmpdir"));
-        if (allowsExecution(temporary)) {
-            return;
+    public static boolean tryChooseDirectory(Properties system, Path fallback) {
+        if (allowsExecution(Path.of(system.getProperty("java.io.tmpdir")))) {
+            return true;
         }
-        if (fallback.toFile().mkdir() && allowsExecution(fallback)) {
-            DIRECTORY_PROPERTIES.forEach(
-                    key -> system.putIfAbsent(key, fallback.toAbsolutePath().toString()));
-        } else {
-            warnings.accept(
-                    "Warning: TLS between nodes, zstd and Snappy need native libraries, which cannot run from %s or %s; add -Djava.io.tmpdir=DIR to jvm.options, with a writable directory that is not mounted noexec"
-                            .formatted(temporary, fallback));
+        if (!(Files.isDirectory(fallback) || fallback.toFile().mkdir()) || !allowsExecution(fallback)) {
+            return false;
         }
+        DIRECTORY_PROPERTIES.forEach(
+                key -> system.putIfAbsent(key, fallback.toAbsolutePath().toString()));
+        return true;
     }
 
     private static boolean allowsExecution(Path directory) {
