@@ -10,7 +10,6 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.ReadPool;
 import io.mq.core.memory.Share;
-import io.mq.core.message.Names;
 import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.ClientText;
@@ -67,6 +66,7 @@ final class Production {
     private final Call call;
     private final KafkaRecordSession session;
     private final ProducerConnection connection;
+    private final FirstBatches firstBatches;
     private final ProduceRequestData request;
     private final ThrottledWarning oversized;
     private final boolean storesVerbatim;
@@ -95,6 +95,7 @@ final class Production {
         this.call = call;
         this.session = call.session().kafkaRecords();
         this.connection = connection;
+        this.firstBatches = call.state(FirstBatches.class, FirstBatches::new);
         this.request = request;
         this.oversized = oversized;
         this.storesVerbatim = storesVerbatim;
@@ -234,17 +235,18 @@ final class Production {
             }
             first = position;
             partition = session.requireWritable(name.topic(), name.partition());
+            long nowMillis = broker.clock().latest().millis();
             if (isIdempotent && partition.knowsProducer(produced.producerId())) {
                 first = null;
             } else if (isIdempotent) {
-                connection.requireNoFailureBefore(name, first);
+                firstBatches.requireMayStart(name, first, nowMillis);
             }
             return InboundConverter.convert(
                     produced,
                     partition.topic(),
                     session.limits().messageBytesMax(),
                     bytesMax,
-                    broker.clock().latest().millis(),
+                    nowMillis,
                     storesVerbatim && partition.acceptsVerbatim());
         }
 
@@ -286,7 +288,9 @@ final class Production {
 
         private void succeeded(Published published) {
             open--;
-            connection.succeeded(name);
+            if (position != null) {
+                firstBatches.succeeded(name, position);
+            }
             result.setBaseOffset(published.offset()).setLogStartOffset(partition.start());
             if (RecordSettings.of(partition.topic()).usesAppendTime()) {
                 result.setLogAppendTimeMs(published.appendTime().toEpochMilli());
@@ -342,10 +346,8 @@ final class Production {
             if (request.acks() == 0) {
                 // As in Kafka, this is the only way to make the client refresh its metadata.
                 close("a batch with acks=0 was refused: " + cause.getMessage());
-            } else if (first != null
-                    && name.topic().length() <= Names.CHARS_MAX
-                    && !connection.tryAddFailure(name, first)) {
-                close("the first batches for too many partitions were refused");
+            } else if (first != null) {
+                firstBatches.failed(name, first);
             } else if (position == null
                     && (Failures.hasReason(cause, Reason.BROKER_BUSY) || Failures.hasReason(cause, Reason.DISK_FULL))) {
                 // Without sequence numbers, a pipelined batch cannot be told from the retry of this one.

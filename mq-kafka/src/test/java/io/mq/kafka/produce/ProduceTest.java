@@ -292,10 +292,36 @@ class ProduceTest {
         }
 
         assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
-        assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(error(idempotent(8, 0, 0, "0"))).isEqualTo(Errors.NONE);
         assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.NONE);
         assertThat(values(kafka, topic)).containsExactly("0", "1");
+    }
+
+    @Test
+    void batchThatOvertakesAProducersFirstIsRefusedWhileThatOneFails() {
+        assertThat(error(idempotent(44, 0, 1, "1"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        isLeading = false;
+        try {
+            assertThat(error(idempotent(44, 0, 0, "0"))).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
+        } finally {
+            isLeading = true;
+        }
+
+        assertThat(error(idempotent(44, 0, 1, "1"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(error(idempotent(44, 0, 0, "0"))).isEqualTo(Errors.NONE);
+        assertThat(error(idempotent(44, 0, 1, "1"))).isEqualTo(Errors.NONE);
+        assertThat(values(kafka, topic)).containsExactly("0", "1");
+    }
+
+    @Test
+    void forgottenProducerResumesWithItsOldestBatch() {
+        for (int sequence : new int[] {8, 7, 8}) {
+            assertThat(error(idempotent(45, 0, sequence, "refused"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        }
+
+        assertThat(error(idempotent(45, 0, 7, "7"))).isEqualTo(Errors.NONE);
+        assertThat(error(idempotent(45, 0, 8, "8"))).isEqualTo(Errors.NONE);
+        assertThat(values(kafka, topic)).containsExactly("7", "8");
     }
 
     @Test

@@ -15,7 +15,8 @@ import java.util.function.Predicate;
  * The sequence rules for Kafka's idempotent producers (KIP-98 and KIP-360), which differ from mq's own:
  *
  * <ul>
- *   <li>A producer is never opened. One that a partition does not know may start at any sequence number.
+ *   <li>A producer is never opened. One that a partition does not know may start at any sequence number. The
+ *       listener ensures that it starts with its oldest unacknowledged batch.
  *   <li>Each partition has its own epoch. The producer may raise it, and then starts again at sequence number 0.
  *   <li>Sequence numbers wrap around at 2^31.
  * </ul>

@@ -1,0 +1,72 @@
+package io.mq.kafka.produce;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mq.kafka.produce.ProducerConnection.Position;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
+import org.apache.kafka.common.errors.OutOfOrderSequenceException;
+import org.junit.jupiter.api.Test;
+
+class FirstBatchesTest {
+
+    private static final Position BATCH = new Position(1, 0, 5);
+
+    private final FirstBatches batches = new FirstBatches();
+    private long nowMillis;
+
+    private boolean tryStore(int partition, Position batch) {
+        TopicPartition name = new TopicPartition("t", partition);
+        try {
+            batches.requireMayStart(name, batch, nowMillis);
+        } catch (NotEnoughReplicasException e) {
+            batches.failed(name, batch);
+            return false;
+        }
+        batches.succeeded(name, batch);
+        return true;
+    }
+
+    @Test
+    void producerThatSkipsTheRefusedBatchMustStartANewEpoch() {
+        assertThat(tryStore(0, BATCH)).isFalse();
+
+        assertThatThrownBy(() -> tryStore(0, new Position(1, 0, 6))).isInstanceOf(OutOfOrderSequenceException.class);
+        assertThat(tryStore(0, new Position(1, 1, 0))).isTrue();
+    }
+
+    @Test
+    void producersThatShareAConnectionResumeIndependently() {
+        Position other = new Position(2, 0, 5);
+        assertThat(List.of(tryStore(0, BATCH), tryStore(0, other))).containsOnly(false);
+
+        assertThat(List.of(tryStore(0, BATCH), tryStore(0, other))).containsOnly(true);
+    }
+
+    @Test
+    void producerWithMorePartitionsThanTheLimitResumesInAll() {
+        List<Integer> waiting = new ArrayList<>(
+                IntStream.range(0, 3 * FirstBatches.REFUSALS_MAX).boxed().toList());
+
+        for (int round = 0; round < 4; round++) {
+            assertThat(waiting).isNotEmpty();
+            waiting.removeIf(partition -> tryStore(partition, BATCH));
+        }
+
+        assertThat(waiting).isEmpty();
+    }
+
+    @Test
+    void refusalsThatAreNeverRetriedMakeRoomForOthers() {
+        IntStream.rangeClosed(1, FirstBatches.REFUSALS_MAX).forEach(partition -> tryStore(partition, BATCH));
+        assertThat(List.of(tryStore(0, BATCH), tryStore(0, BATCH))).containsOnly(false);
+
+        nowMillis += FirstBatches.RETRY_TIME.toMillis();
+
+        assertThat(List.of(tryStore(0, BATCH), tryStore(0, BATCH))).containsExactly(false, true);
+    }
+}
