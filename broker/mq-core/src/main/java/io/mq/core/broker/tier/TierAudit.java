@@ -79,9 +79,14 @@ public final class TierAudit {
         }
     }
 
+    private Set<TieredSegment> knownSegments() {
+        Set<TieredSegment> known = new HashSet<>();
+        shards.state().logs().forEach(log -> known.addAll(log.tier().segments()));
+        return known;
+    }
+
     private boolean hasKnownObject() throws IOException {
-        Set<TieredSegment> unlisted = new HashSet<>();
-        shards.state().logs().forEach(log -> unlisted.addAll(log.tier().segments()));
+        Set<TieredSegment> unlisted = knownSegments();
         int known = unlisted.size();
         store.list(unlisted::remove);
         return unlisted.size() < known;
@@ -94,8 +99,7 @@ public final class TierAudit {
         boolean isIncomplete = writers.readMarkers().contains(StoreWriters.INCOMPLETE);
         long replacements = writers.replacements();
         // Only a segment that is in the state both before and after the listing must appear in it.
-        Set<TieredSegment> missing = new HashSet<>();
-        shards.state().logs().forEach(log -> missing.addAll(log.tier().segments()));
+        Set<TieredSegment> missing = knownSegments();
         missing.removeIf(segment -> segment.isSkipped() && findTier(segment).isEmpty());
         int expected = missing.size();
         if (expected > 0) {
