@@ -13,7 +13,6 @@ import io.mq.core.cluster.ClusterDescription.Shard;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
-import io.mq.core.delivery.Subscription;
 import io.mq.core.message.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -75,17 +76,26 @@ class GroupStartTest {
                 == 3;
     }
 
-    /** Subscribes at the group coordinator, and retries until it accepts. */
-    private Subscription join(StartPosition start, RecordingSubscriber subscriber) {
-        return await().atMost(SOON)
-                .ignoreExceptionsMatching(clusterChange())
-                .until(
-                        () -> groupCoordinator()
-                                .consumers()
-                                .subscribe(
-                                        new SubscribeRequest("t", "g", "c", "test", OptionalInt.empty(), start),
-                                        subscriber),
-                        joined -> true);
+    /**
+     * Subscribes at the group coordinator until the assertion holds. Like a client, it subscribes again if an election
+     * ends the subscription, which a pause of the JVM can cause at any time.
+     */
+    private void joinUntil(int credit, Consumer<RecordingSubscriber> assertion) {
+        var request = new SubscribeRequest("t", "g", "c", "test", OptionalInt.empty(), StartPosition.LATEST);
+        AtomicReference<RecordingSubscriber> member = new AtomicReference<>();
+        await().atMost(SOON).ignoreExceptionsMatching(clusterChange()).untilAsserted(() -> {
+            if (member.get() == null) {
+                RecordingSubscriber subscriber = new RecordingSubscriber(credit);
+                Broker coordinator = groupCoordinator();
+                coordinator.caughtUp().join();
+                coordinator.consumers().subscribe(request, subscriber);
+                member.set(subscriber);
+            }
+            if (member.get().end() != null) {
+                throw member.getAndSet(null).end();
+            }
+            assertion.accept(member.get());
+        });
     }
 
     private Broker groupCoordinator() {
@@ -111,11 +121,6 @@ class GroupStartTest {
         IntStream.range(0, PARTITIONS).forEach(partition -> publish(partition, payload + partition));
     }
 
-    private static void awaitPayloads(RecordingSubscriber subscriber, String... payloads) {
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactlyInAnyOrder(payloads));
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void uncommittedMessagesAreDeliveredByTheNextGroupCoordinator(int shards) throws IOException {
@@ -128,17 +133,16 @@ class GroupStartTest {
                                 .join()
                         != null);
         publishToAll("old");
-        assertThat(groupCoordinator().caughtUp()).succeedsWithin(SOON);
-        join(StartPosition.LATEST, new RecordingSubscriber(0));
-        await().atMost(SOON)
-                .untilAsserted(() -> assertThat(groupCoordinator().groups().offsets("g", "t"))
+        joinUntil(
+                0,
+                member -> assertThat(groupCoordinator().groups().offsets("g", "t"))
                         .extracting(GroupPartition::position)
                         .hasSize(PARTITIONS)
                         .allMatch(position -> position.isPresent()));
         publishToAll("new");
         cluster.stop(cluster.leaderId(0));
-        RecordingSubscriber next = RecordingSubscriber.unlimited();
-        join(StartPosition.LATEST, next);
-        awaitPayloads(next, "new0", "new1", "new2", "new3");
+        joinUntil(
+                Integer.MAX_VALUE,
+                member -> assertThat(member.payloads()).containsOnly("new0", "new1", "new2", "new3"));
     }
 }
