@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
@@ -86,10 +87,14 @@ class GroupFailoverTest {
             eventually()
                     .untilAsserted(() ->
                             member.through(cluster.leader(shard).connect()).join());
-            eventually()
-                    .until(() -> member.through(cluster.leader(shard).connect()).commit(7) == Errors.NONE);
+            // The leader may change at any time, so this stops the node that has served the commit.
+            AtomicReference<Member> coordinator = new AtomicReference<>();
+            eventually().until(() -> {
+                coordinator.set(cluster.leader(shard));
+                return member.through(coordinator.get().connect()).commit(7) == Errors.NONE;
+            });
 
-            cluster.stop(cluster.leader(shard));
+            cluster.stop(coordinator.get());
 
             eventually()
                     .until(() -> member.through(cluster.leader(shard).connect()).heartbeat() == Errors.NONE);
