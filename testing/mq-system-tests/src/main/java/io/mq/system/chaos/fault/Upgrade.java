@@ -66,8 +66,8 @@ public final class Upgrade {
     }
 
     /**
-     * Raises the cluster's feature level. Retries on status 503, which the restarted node returns while it is taking
-     * over leadership.
+     * Raises the cluster's feature level. Retries while a shard changes its leader, which gives status 503 on the node
+     * that was asked and NODE_NOT_READY on another.
      */
     private void raiseLevel(Node node) throws IOException, InterruptedException, StuckException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node.httpUrl() + "/api/v1/cluster/upgrade"))
@@ -76,7 +76,8 @@ public final class Upgrade {
         HttpClient http = HttpClient.newHttpClient();
         long end = System.nanoTime() + Fault.READY_LIMIT.toNanos();
         HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
-        while (response.statusCode() == 503 && System.nanoTime() < end) {
+        while ((response.statusCode() == 503 || response.body().contains("NODE_NOT_READY"))
+                && System.nanoTime() < end) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             response = http.send(request, BodyHandlers.ofString());
         }
