@@ -143,6 +143,6 @@ class GroupStartTest {
         cluster.stop(cluster.leaderId(0));
         joinUntil(
                 Integer.MAX_VALUE,
-                member -> assertThat(member.payloads()).containsOnly("new0", "new1", "new2", "new3"));
+                member -> assertThat(member.payloads()).containsExactlyInAnyOrder("new0", "new1", "new2", "new3"));
     }
 }
