@@ -41,7 +41,12 @@ final class BatchMatcher {
 
     private final List<Journaled> batches = new ArrayList<>();
     private final List<Range> placedOffsets = new ArrayList<>();
-    private final Set<Fingerprint> idempotent = new HashSet<>();
+
+    /** The times of an idempotent producer's attempts to send each batch. */
+    private final Map<Fingerprint, Set<Long>> attemptTimes = new HashMap<>();
+
+    /** The times of the stored batches that may match journaled ones, by base offset. */
+    private final Map<Long, Long> storedTimes = new HashMap<>();
 
     /**
      * The stored batches from the journal's time that the journal lacks, as base offsets by end offset. A commit appends
@@ -149,8 +154,13 @@ final class BatchMatcher {
         Journaled added = new Journaled(batch, isApplied);
         added.recordedOffset = recordedOffset;
         added.mayBeRefused = isApplied && isTransactional;
-        if (batch.producerId() == 0 || idempotent.add(added.fingerprint)) {
+        if (!attemptTimes.containsKey(added.fingerprint)) {
             batches.add(added);
+        }
+        if (batch.producerId() != 0) {
+            attemptTimes
+                    .computeIfAbsent(added.fingerprint, first -> new HashSet<>())
+                    .add(added.timeMillis);
         }
         return added;
     }
@@ -179,7 +189,7 @@ final class BatchMatcher {
         long next = log.known().start();
         boolean hasMatch = false;
         for (Journaled batch : batches) {
-            if (batch.offset < 0 && batch.isRecordedOutside(gaps)) {
+            if (batch.offset < 0 ? batch.isRecordedOutside(gaps) : isLateRetry(batch)) {
                 continue;
             }
             if (batch.offset < 0 && batch.mayBeRefused && !hasMatch) {
@@ -210,18 +220,32 @@ final class BatchMatcher {
         // lost its last offsets, 40 to 59, then they fill those.
         long tailStart =
                 hasMatch || gaps.isEmpty() ? next : gaps.get(gaps.size() - 1).start();
+        Set<Journaled> cleaned = findCleaned(log);
+        List<Journaled> uncleaned =
+                pending.stream().filter(batch -> !cleaned.contains(batch)).toList();
+        // With a b c d in the journal, a and b compacted, and 20 to 39 lost, it is c and d that fill the gap.
+        long cleanedEnd = log.versions().cleanedEnd();
         boolean isAligned =
-                fill(pending, new Range(tailStart, end), gaps) || (hasMatch ? next == end : hasSeenLastBatch);
+                fill(hasMatch || tailStart < cleanedEnd ? pending : uncleaned, new Range(tailStart, end), gaps)
+                        || fill(uncleaned, new Range(cleanedEnd, end), gaps)
+                        || (hasMatch ? next == end : hasSeenLastBatch);
         // If nothing ties the journal to the log's end, the time decides. With offset 99 from 12:00, a batch from 12:01
         // is appended at 100. One from 11:00 is not: it was probably tiered or deleted by retention.
         long timeMin = isAligned ? Long.MIN_VALUE : log.lastTimeMillis() + (log.endsInTier() ? 1 : -REORDERING_MILLIS);
-        Set<Journaled> cleaned = findCleaned(log);
         place(
-                pending.stream()
-                        .filter(batch -> !cleaned.contains(batch))
+                uncleaned.stream()
                         .filter(batch -> batch.offset < 0 && !batch.isApplied && batch.timeMillis >= timeMin)
                         .toList(),
                 end);
+    }
+
+    /**
+     * Returns whether a matched batch only repeats one from before the journal, and so says nothing about its
+     * neighbours. If the segments have {@code a b} and the journal {@code a c b}, then c does not belong between them.
+     */
+    private boolean isLateRetry(Journaled batch) {
+        Set<Long> times = attemptTimes.get(batch.fingerprint);
+        return times != null && !times.contains(storedTimes.getOrDefault(batch.offset, batch.timeMillis));
     }
 
     /** Returns the offsets that unmatched batches may have, with adjacent ranges joined. */
@@ -283,11 +307,14 @@ final class BatchMatcher {
         log.forEachBatchSince(oldest - RETRY_MILLIS, copies, stored -> {
             Fingerprint fingerprint = Fingerprint.of(stored);
             Fingerprint header = Fingerprint.ofHeader(stored);
+            if (attemptTimes.containsKey(fingerprint) || plaintext.containsKey(header)) {
+                storedTimes.put(stored.baseOffset(), stored.appendTimeMillis());
+            }
             if (wanted.containsKey(fingerprint)) {
                 offsets.computeIfAbsent(fingerprint, first -> new TreeSet<>()).add(stored.baseOffset());
             } else if (stored.isEncrypted() && plaintext.containsKey(header)) {
                 encryptedLater.computeIfAbsent(header, first -> new TreeSet<>()).add(stored.baseOffset());
-            } else if (stored.appendTimeMillis() >= oldest) {
+            } else if (stored.appendTimeMillis() >= oldest && !isCompacted(stored, log)) {
                 unjournaled.put(stored.nextOffset(), stored.baseOffset());
             }
             hasSeenLastBatch |= stored.nextOffset() == log.known().end();
@@ -303,6 +330,11 @@ final class BatchMatcher {
                 found.forEach(offset -> ambiguous.add(new Range(offset, offset + header.count)));
             }
         });
+    }
+
+    /** Compaction changes and merges batches, so the journal may have them in their original form. */
+    private static boolean isCompacted(RecordBatch stored, LogRepair log) {
+        return stored.isSparse() && stored.baseOffset() < log.versions().cleanedEnd();
     }
 
     /**

@@ -332,6 +332,10 @@ final class ShardDraft {
         if (!isComplete) {
             edit(FeatureLevel.NUMBERS, RetentionHoldState::markGroupsLost);
         }
+        if (!isComplete && !hasWholeCheckpoint()) {
+            // The feature level may be lost too. The segments may need the newest, and so may the clients.
+            edit(FeatureLevel.NUMBERS, rows -> rows.put(FeatureLevel.LEVEL, (long) FeatureLevels.NEWEST));
+        }
         return new StateImage(LogPosition.of(lastIndex), nextTopicId, image.tables());
     }
 }

@@ -87,7 +87,6 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -412,25 +411,63 @@ class OfflineRecoveryTest {
         assertThat(recover()).contains("11 messages, offsets 0-10");
     }
 
-    /** The last message is only in the journal, and is older than the compacted ones, because the clock was set back. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void journalYieldsOnlyTheBatchesAfterThoseThatCompactionHasChanged(boolean hasLater) throws IOException {
+    private void publishWithKey(String key, String payload) {
+        node.broker()
+                .publisher()
+                .publish(BrokerFixture.request("orders", record(key, payload)))
+                .join();
+    }
+
+    /** Journals some messages with keys of their own, and then three of which compaction keeps the last. */
+    private void compactThreeMessagesAfter(int others) throws IOException {
         settings.putAll(Map.of("mq.checkpoint.interval", "100ms", "mq.retention.interval", "100ms"));
         start();
         TopicConfig compacted = TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT);
         node.broker().topics().alter("orders", 0, compacted).join();
         restart();
-        Consumer<String> publish = payload -> node.broker()
-                .publisher()
-                .publish(BrokerFixture.request("orders", record("k", payload)))
-                .join();
-        List.of("old", "older", "kept").forEach(publish);
+        IntStream.range(0, others).forEach(offset -> publishWithKey("k" + offset, "other"));
+        Stream.of("old", "older", "kept").forEach(payload -> publishWithKey("k", payload));
         node.passTime(Duration.ofDays(2));
-        await().atMost(SOON).until(() -> node.fetch("orders", 0, 0).equals(List.of("kept")));
+        await().atMost(SOON).until(() -> node.fetch("orders", 0, others).equals(List.of("kept")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void journalFillsAGapBetweenTheCompactedOffsetsAndTheEnd(int others) throws IOException {
+        compactThreeMessagesAfter(others);
+        node.broker().topics().alter("orders", 0, TopicConfig.DEFAULTS).join();
+        IntStream.range(3, 7).forEach(offset -> publishWithKey("k", offset + "x".repeat(20_000)));
+        crash(Survival.EVERYTHING);
+        disk.delete(LogRepair.segment(ORDERS, others + 3));
+        disk.setContent(LogRepair.segment(ORDERS, others + 6), new byte[0]);
+        checkpoint = Optional.empty();
+
+        assertThat(recover()).contains("offsets 0-%d; 4 copied from the journal".formatted(others + 6));
+        assertThat(node.fetch("orders", 0, others + 3).get(0)).startsWith("3x");
+    }
+
+    @Test
+    void gapBeforeTheJournalIsNotFilledWithCompactedBatches() throws IOException {
+        start();
+        IntStream.range(0, 7).forEach(offset -> publish("m" + offset + "-text" + "x".repeat(20_000)));
+        restart();
+        IntStream.range(7, 10).forEach(offset -> publish("m" + offset + "-text" + "x".repeat(20_000)));
+        Cleanings.clean(stoppedLog(), 6, 9, offset -> false);
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, "m4-text");
+        damage(ORDERS, "m5-text");
+
+        assertThat(recover()).contains("2 messages, offsets 4-5").doesNotContain("copied from the journal");
+    }
+
+    /** The last message is only in the journal, and is older than the compacted ones, because the clock was set back. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void journalYieldsOnlyTheBatchesAfterThoseThatCompactionHasChanged(boolean hasLater) throws IOException {
+        compactThreeMessagesAfter(0);
         node.passTime(Duration.ofDays(-3));
         if (hasLater) {
-            publish.accept("later");
+            publishWithKey("k", "later");
         }
         crash(Survival.EVERYTHING);
         disk.delete(LogRepair.segment(ORDERS, 3));
@@ -612,10 +649,14 @@ class OfflineRecoveryTest {
         assertThat(node.fetch("orders", 0, 0)).containsExactly("before", "after");
     }
 
-    @Test
-    void journalOfANewNodeIsReplayedAtItsFeatureLevel() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lostCheckpointDoesNotLowerTheFeatureLevel(boolean hasWholeJournal) throws IOException {
         start();
         publish("first");
+        if (!hasWholeJournal) {
+            restart();
+        }
         crash(Survival.NOTHING);
         checkpoint = Optional.empty();
 
@@ -1287,6 +1328,27 @@ class OfflineRecoveryTest {
         trimFirstAndDamage("m0-text", "m2-text");
 
         assertThat(recover()).doesNotContain("copied from the journal");
+    }
+
+    @Test
+    void batchBetweenTheRetriesOfOlderBatchesIsKept() throws IOException {
+        start();
+        openProducer();
+        produce(1, 0, "m0-text");
+        produce(1, 1, "m1-text");
+        restart();
+        int stored = disk.content(SEGMENT).length;
+        node.passTime(Duration.ofSeconds(1));
+        produce(1, 0, "m0-text");
+        produce(1, 2, "m2-text");
+        produce(1, 1, "m1-text");
+        crash(Survival.EVERYTHING);
+        cut(stored);
+        checkpoint = Optional.empty();
+
+        recover();
+
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text");
     }
 
     @Test
