@@ -348,6 +348,10 @@ public final class TierRepair {
     /** Returns false if the source is unusable, and throws if the store fails. */
     private boolean tryUpload(TieredSegment segment, ObjectStore.Content content, String source)
             throws ObjectStoreException {
+        if (segment.isSkipped()) {
+            // It has no checksum. If its file was lost, an empty copy would pass for its object.
+            return false;
+        }
         try {
             audit.checkBeforeUpload();
             store.upload(segment, content);

@@ -21,6 +21,9 @@ import io.mq.core.message.TopicSetting;
 import io.mq.core.objectstore.MemoryObjectStore;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.queue.Trims;
+import io.mq.core.queue.lease.LeasedBatch;
+import io.mq.core.queue.lease.WorkRequest;
+import io.mq.core.state.log.Logs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -421,6 +424,36 @@ class TieringTest {
         assertThat(snapshot().problems()).isEmpty();
         Trims.trim(fixture.broker(), "t", 1);
         eventually(() -> localSegments().size() == 1);
+    }
+
+    @Test
+    void emptyCopyDoesNotPassForTheObjectOfALostSegment() throws IOException {
+        Path first = localSegments().get(0);
+        fixture.close();
+        disk.delete(first);
+        fixture.set("mq.checkpoint.interval", "100ms").start();
+        setLocalRetention(LOCAL_RETENTION);
+        awaitProblem("cannot upload");
+        fixture.passNanoTime(Duration.ofSeconds(30));
+        eventually(() -> fixture.store().load().rows(Logs.TIERED).size() == 3);
+        fixture.close();
+        disk.delete(first);
+        fixture.start();
+        snapshot();
+
+        fixture.restart();
+
+        WorkRequest request = new WorkRequest("t", "workers", "w", "test", Optional.empty());
+        eventually(() -> {
+            fixture.passNanoTime(Duration.ofSeconds(1));
+            return fixture.broker()
+                    .queues()
+                    .receive(request, 1, Duration.ZERO)
+                    .thenCompose(LeasedBatch::open)
+                    .handle((messages, failure) -> failure == null && !messages.isEmpty())
+                    .join();
+        });
+        assertThat(objects()).hasSize(2);
     }
 
     @Test
