@@ -132,8 +132,9 @@ final class SelectionIndex {
         }
         invalidateReturned(scan);
         try {
-            if (tryRetest(scan) && isBehind(scan) && scan.hasBudget()) {
+            if (tryRetest(scan) && isCursorBehind(scan) && scan.hasBudget()) {
                 examineSlice(scan);
+                var unused = tryRetest(scan);
             }
         } finally {
             if (heapBytes() > chargedBytes || isFull()) {
@@ -165,10 +166,16 @@ final class SelectionIndex {
         }
     }
 
-    /** Returns false if a message needs a download. */
+    /**
+     * Returns false if a message needs a download. Messages ahead of the cursor wait for it, or they would overtake
+     * earlier matches that it has not reached.
+     */
     private boolean tryRetest(SelectionScan scan) {
         while (retests.first().isPresent() && scan.hasBudget()) {
             long offset = retests.first().getAsLong();
+            if (offset >= cursor && isCursorBehind(scan)) {
+                break;
+            }
             scan.charge(selection);
             Optional<Entry> entry = scan.lookahead.find(offset);
             if (entry.isPresent() && !tryExamine(scan, entry.get())) {
@@ -181,7 +188,11 @@ final class SelectionIndex {
 
     /** Returns whether further rounds would examine more messages. */
     boolean isBehind(SelectionScan scan) {
-        return retests.first().isPresent() || (cursor < scan.end() && !isFull());
+        return retests.first().isPresent() || isCursorBehind(scan);
+    }
+
+    private boolean isCursorBehind(SelectionScan scan) {
+        return cursor < scan.end() && !isFull();
     }
 
     private boolean isFull() {

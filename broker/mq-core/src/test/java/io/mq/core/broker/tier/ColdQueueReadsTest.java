@@ -486,6 +486,26 @@ class ColdQueueReadsTest extends ColdTopicFixture {
     }
 
     @Test
+    void messageBehindABusyKeyDoesNotOvertakeColdMatches() throws IOException {
+        fixture.set("mq.queues.state-bytes-max", "200KiB").restart();
+        settle(receiveAll(1), Action.RELEASE);
+        evict(TOPIC);
+        RecordBatch busyKey = RecordBatch.of(Collections.nCopies(1000, Records.record("key", "busy")));
+        broker().batchPublisher()
+                .publish(TOPIC, OptionalInt.of(0), busyKey, Optional.empty())
+                .join();
+        fixture.publish(TOPIC, 0, "newest");
+        blockStore();
+        selection = Selection.parse("jms:a IS NULL", false, false);
+
+        assertFails(receive(Duration.ofSeconds(1)), Reason.STORE_UNAVAILABLE);
+
+        repairStore();
+        assertThat(receive(Duration.ofSeconds(30)).join().get(0).message().offset())
+                .isZero();
+    }
+
+    @Test
     void chosenMessagesAreNotLeasedAndReleasedInALoopDuringAnOutage() throws IOException {
         settle(receiveAll(1), Action.RELEASE);
         evict(TOPIC);
