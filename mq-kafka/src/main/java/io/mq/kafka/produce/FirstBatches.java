@@ -1,10 +1,8 @@
 package io.mq.kafka.produce;
 
+import io.mq.core.memory.MemoryAccount;
 import io.mq.kafka.produce.ProducerConnection.Position;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
@@ -21,9 +19,9 @@ import org.apache.kafka.common.errors.OutOfOrderSequenceException;
  *
  * <p>Confined to the connection's worker.
  */
-final class FirstBatches {
+final class FirstBatches implements AutoCloseable {
 
-    /** Bounds the memory of a connection. A producer with more partitions resumes this many with each retry. */
+    /** A producer with more partitions resumes this many with each retry. */
     static final int REFUSALS_MAX = 512;
 
     /** How long a refusal is kept although there is no room for others. Clients retry within a second by default. */
@@ -33,8 +31,12 @@ final class FirstBatches {
 
     private record Refusal(Position batch, long timeMillis) {}
 
-    /** The earliest refused batch of each producer and partition. The oldest refusal comes first. */
-    private final Map<Key, Refusal> refusals = new LinkedHashMap<>();
+    /** The earliest refused batch of each producer and partition. */
+    private final FailedBatches<Key, Refusal> refusals;
+
+    FirstBatches(MemoryAccount memory) {
+        refusals = new FailedBatches<>(memory, REFUSALS_MAX);
+    }
 
     /** Checks the batch of a producer that the partition does not know. */
     void requireMayStart(TopicPartition partition, Position batch, long nowMillis) {
@@ -42,7 +44,7 @@ final class FirstBatches {
             return;
         }
         Key key = new Key(batch.producerId(), partition);
-        Refusal refused = refusals.get(key);
+        Refusal refused = refusals.find(key).orElse(null);
         if (refused != null && refused.batch.equals(batch)) {
             return;
         }
@@ -50,34 +52,28 @@ final class FirstBatches {
             throw new OutOfOrderSequenceException("expected the sequence number %d, whose batch failed, found %d"
                     .formatted(refused.batch.sequence(), batch.sequence()));
         }
-        refusals.remove(key);
-        if (makeRoom(nowMillis)) {
-            refusals.put(key, new Refusal(batch, nowMillis));
-        }
+        // Recent refusals stay, because a producer with many partitions would otherwise evict each before its retry.
+        refusals.add(
+                key, new Refusal(batch, nowMillis), oldest -> nowMillis - oldest.timeMillis >= RETRY_TIME.toMillis());
         throw new NotEnoughReplicasException(
                 "the partition does not know this producer, which starts at the sequence number %d; send the batch again, after any earlier ones"
                         .formatted(batch.sequence()));
     }
 
-    /** Keeps recent refusals, because a producer with many partitions would otherwise evict each before its retry. */
-    private boolean makeRoom(long nowMillis) {
-        if (refusals.size() == REFUSALS_MAX) {
-            Iterator<Refusal> oldestFirst = refusals.values().iterator();
-            if (nowMillis - oldestFirst.next().timeMillis >= RETRY_TIME.toMillis()) {
-                oldestFirst.remove();
-            }
-        }
-        return refusals.size() < REFUSALS_MAX;
-    }
-
     /** Keeps a refused batch waiting if an earlier one has failed, because librdkafka retries several at once. */
     void failed(TopicPartition partition, Position batch) {
-        refusals.computeIfPresent(
-                new Key(batch.producerId(), partition),
-                (key, refused) -> batch.precedes(refused.batch) ? new Refusal(batch, refused.timeMillis) : refused);
+        Key key = new Key(batch.producerId(), partition);
+        refusals.find(key)
+                .filter(refused -> batch.precedes(refused.batch))
+                .ifPresent(refused -> refusals.replace(key, new Refusal(batch, refused.timeMillis)));
     }
 
     void succeeded(TopicPartition partition, Position batch) {
         refusals.remove(new Key(batch.producerId(), partition));
+    }
+
+    @Override
+    public void close() {
+        refusals.close();
     }
 }

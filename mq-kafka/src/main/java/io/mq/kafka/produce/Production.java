@@ -95,7 +95,7 @@ final class Production {
         this.call = call;
         this.session = call.session().kafkaRecords();
         this.connection = connection;
-        this.firstBatches = call.state(FirstBatches.class, FirstBatches::new);
+        this.firstBatches = call.state(FirstBatches.class, () -> new FirstBatches(account(Share.CONNECTIONS)));
         this.request = request;
         this.oversized = oversized;
         this.storesVerbatim = storesVerbatim;
@@ -123,7 +123,7 @@ final class Production {
         } else {
             var unused = turn.thenRunAsync(this::proceed, call.worker());
         }
-        return call.state(SequenceGaps.class, SequenceGaps::new)
+        return call.state(SequenceGaps.class, () -> new SequenceGaps(account(Share.CONNECTIONS)))
                 .reviseInOrder(settled)
                 .thenApply(done -> response);
     }

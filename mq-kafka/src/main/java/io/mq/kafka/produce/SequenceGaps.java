@@ -1,10 +1,9 @@
 package io.mq.kafka.produce;
 
+import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Names;
 import io.mq.kafka.produce.ProducerConnection.Position;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
@@ -21,18 +20,22 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Confined to the connection's worker.
  */
-final class SequenceGaps {
+final class SequenceGaps implements AutoCloseable {
 
     /** Ample for librdkafka, which has at most five requests in flight, each for one partition. */
     static final int PARTITIONS_MAX = 128;
 
-    /** Each partition's latest batch, if the client was told to retry it. The oldest comes first. */
-    private final Map<TopicPartition, Position> retriable = new LinkedHashMap<>();
+    /** Each partition's latest batch, if the client was told to retry it. */
+    private final FailedBatches<TopicPartition, Position> retriable;
 
     private CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
 
     /** The outcome of an idempotent producer's batch. */
     record Outcome(TopicPartition partition, Position batch, PartitionProduceResponse result) {}
+
+    SequenceGaps(MemoryAccount memory) {
+        retriable = new FailedBatches<>(memory, PARTITIONS_MAX);
+    }
 
     /**
      * Revises a request's results after those of all earlier requests, because a gap may be detected before the failure
@@ -46,7 +49,8 @@ final class SequenceGaps {
     }
 
     private void revise(Outcome outcome) {
-        Position failed = retriable.remove(outcome.partition);
+        Position failed = retriable.find(outcome.partition).orElse(null);
+        retriable.remove(outcome.partition);
         PartitionProduceResponse result = outcome.result;
         if (failed != null
                 && failed.precedes(outcome.batch)
@@ -58,10 +62,12 @@ final class SequenceGaps {
         }
         if (Errors.forCode(result.errorCode()).exception() instanceof RetriableException
                 && outcome.partition.topic().length() <= Names.CHARS_MAX) {
-            retriable.put(outcome.partition, outcome.batch);
-            if (retriable.size() > PARTITIONS_MAX) {
-                retriable.remove(retriable.keySet().iterator().next());
-            }
+            retriable.add(outcome.partition, outcome.batch, oldest -> true);
         }
+    }
+
+    @Override
+    public void close() {
+        retriable.close();
     }
 }

@@ -3,6 +3,8 @@ package io.mq.kafka.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.kafka.produce.ProducerConnection.Position;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,12 +13,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FirstBatchesTest {
 
     private static final Position BATCH = new Position(1, 0, 5);
 
-    private final FirstBatches batches = new FirstBatches();
+    private final MemoryAccount memory = new MemoryAccount(Share.CONNECTIONS, 1 << 20);
+    private final FirstBatches batches = new FirstBatches(memory);
     private long nowMillis;
 
     private boolean tryStore(int partition, Position batch) {
@@ -47,10 +52,14 @@ class FirstBatchesTest {
         assertThat(List.of(tryStore(0, BATCH), tryStore(0, other))).containsOnly(true);
     }
 
-    @Test
-    void producerWithMorePartitionsThanTheLimitResumesInAll() {
-        List<Integer> waiting = new ArrayList<>(
-                IntStream.range(0, 3 * FirstBatches.REFUSALS_MAX).boxed().toList());
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void producerWithMorePartitionsThanTheLimitResumesInAll(boolean isMemoryFull) {
+        long usedByOthers = isMemoryFull ? memory.limit() : 0;
+        memory.charge(usedByOthers);
+        int limit = isMemoryFull ? FailedBatches.ASSURED : FirstBatches.REFUSALS_MAX;
+        List<Integer> waiting =
+                new ArrayList<>(IntStream.range(0, 3 * limit).boxed().toList());
 
         for (int round = 0; round < 4; round++) {
             assertThat(waiting).isNotEmpty();
@@ -58,6 +67,18 @@ class FirstBatchesTest {
         }
 
         assertThat(waiting).isEmpty();
+        assertThat(memory.used()).isEqualTo(usedByOthers);
+    }
+
+    @Test
+    void refusalsAreChargedUntilTheConnectionCloses() {
+        IntStream.range(0, 10).forEach(partition -> tryStore(partition, BATCH));
+        assertThat(memory.used()).isEqualTo(10 * FailedBatches.ENTRY_BYTES);
+
+        batches.close();
+        tryStore(0, BATCH);
+
+        assertThat(memory.used()).isZero();
     }
 
     @Test

@@ -7,6 +7,8 @@ import static org.apache.kafka.common.protocol.Errors.OUT_OF_ORDER_SEQUENCE_NUMB
 import static org.apache.kafka.common.protocol.Errors.REQUEST_TIMED_OUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.kafka.produce.ProducerConnection.Position;
 import io.mq.kafka.produce.SequenceGaps.Outcome;
 import java.util.List;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class SequenceGapsTest {
 
-    private final SequenceGaps gaps = new SequenceGaps();
+    private final SequenceGaps gaps = new SequenceGaps(new MemoryAccount(Share.CONNECTIONS, 1 << 20));
 
     @Test
     void gapWaitsForTheOutcomeOfTheEarlierRequest() {
