@@ -18,7 +18,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Sends a leader's Raft log to one follower, and notifies the follower of commits immediately. Works around four
+ * Sends a leader's Raft log to one follower, and notifies the follower of commits immediately. Works around five
  * problems in Ratis 3.2.2:
  *
  * <ul>
@@ -34,6 +34,9 @@ import org.apache.ratis.util.AwaitForSignal;
  *     replies.
  *   <li>Ratis never lowers a follower's match index, so a follower whose log was rolled back would stay behind until
  *     the next election. This class believes the follower.
+ *   <li>Ratis reads the follower's next index twice for one request, and a reply can change it in between. After a
+ *     snapshot, it does not notice that the entries no longer follow the request's previous entry, and the follower
+ *     logs an error. This class drops such a request, and builds another.
  * </ul>
  */
 final class RetryingAppender extends GrpcLogAppender {
@@ -164,6 +167,9 @@ final class RetryingAppender extends GrpcLogAppender {
             return null;
         }
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, isHeartbeat || isUnresponsive());
+        if (request != null && !followsItsPreviousEntry(request)) {
+            return null;
+        }
         if (request != null && (request.getEntriesCount() > 0 || !isAppending)) {
             commitSent = committed;
         }
@@ -179,6 +185,12 @@ final class RetryingAppender extends GrpcLogAppender {
         } catch (IOException e) {
             throw new RaftLogIOException("an entry cannot be read: %s".formatted(e.getMessage()), e);
         }
+    }
+
+    static boolean followsItsPreviousEntry(AppendEntriesRequestProto request) {
+        return request.getEntriesCount() == 0
+                || !request.hasPreviousLog()
+                || request.getEntries(0).getIndex() == request.getPreviousLog().getIndex() + 1;
     }
 
     /**

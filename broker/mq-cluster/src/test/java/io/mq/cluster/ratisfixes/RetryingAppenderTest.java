@@ -2,7 +2,11 @@ package io.mq.cluster.ratisfixes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RetryingAppenderTest {
@@ -16,5 +20,17 @@ class RetryingAppenderTest {
                 .isFalse();
         assertThat(RetryingAppender.isUnresponsive(2 * heartbeatMillis + 2_000, electionTimeoutMillis))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, true", "9, false", "7, false", ", true"})
+    void entriesMustFollowThePreviousEntryIfTheRequestNamesOne(Long previous, boolean isSent) {
+        var request = AppendEntriesRequestProto.newBuilder()
+                .addEntries(LogEntryProto.newBuilder().setIndex(9));
+        if (previous != null) {
+            request.setPreviousLog(TermIndexProto.newBuilder().setIndex(previous));
+        }
+
+        assertThat(RetryingAppender.followsItsPreviousEntry(request.build())).isEqualTo(isSent);
     }
 }
