@@ -42,8 +42,8 @@ final class BatchMatcher {
     private final List<Journaled> batches = new ArrayList<>();
     private final List<Range> placedOffsets = new ArrayList<>();
 
-    /** The times of an idempotent producer's attempts to send each batch. */
-    private final Map<Fingerprint, Set<Long>> attemptTimes = new HashMap<>();
+    /** The journaled attempts to send each batch of an idempotent producer, oldest first. */
+    private final Map<Fingerprint, List<Journaled>> attempts = new HashMap<>();
 
     /** The times of the stored batches that may match journaled ones, by base offset. */
     private final Map<Long, Long> storedTimes = new HashMap<>();
@@ -81,11 +81,15 @@ final class BatchMatcher {
         private final Optional<Fingerprint> plaintextHeader;
 
         private final long timeMillis;
+        private final int epoch;
         private final boolean isApplied;
         private long offset = -1;
         private boolean isMissing;
         /** Whether it belongs to an applied transaction, whose outcome the journal does not show. */
         private boolean mayBeRefused;
+
+        /** Whether another attempt stands for this batch, so that this one has no place in the log. */
+        private boolean isRepeat;
 
         private OptionalLong recordedOffset = OptionalLong.empty();
 
@@ -93,6 +97,7 @@ final class BatchMatcher {
             this.fingerprint = Fingerprint.of(batch);
             this.plaintextHeader = batch.isEncrypted() ? Optional.empty() : Optional.of(Fingerprint.ofHeader(batch));
             this.timeMillis = batch.appendTimeMillis();
+            this.epoch = batch.producerEpoch();
             this.isApplied = isApplied;
         }
 
@@ -118,7 +123,15 @@ final class BatchMatcher {
         private Range offsets() {
             return new Range(offset, offset + fingerprint.count);
         }
+
+        /** Kafka's sequence numbers wrap around at 2^31. */
+        private Sequence sequencePlus(int records) {
+            return new Sequence(
+                    fingerprint.producer, epoch, (fingerprint.sequenceOrTime + records) & Integer.MAX_VALUE);
+        }
     }
+
+    private record Sequence(long producer, int epoch, long number) {}
 
     /** Identifies a batch across retries, which differ in their timestamps and, if encrypted, in their bytes. */
     private record Fingerprint(long producer, long sequenceOrTime, int count, long content) {
@@ -154,13 +167,11 @@ final class BatchMatcher {
         Journaled added = new Journaled(batch, isApplied);
         added.recordedOffset = recordedOffset;
         added.mayBeRefused = isApplied && isTransactional;
-        if (!attemptTimes.containsKey(added.fingerprint)) {
-            batches.add(added);
-        }
+        batches.add(added);
         if (batch.producerId() != 0) {
-            attemptTimes
-                    .computeIfAbsent(added.fingerprint, first -> new HashSet<>())
-                    .add(added.timeMillis);
+            added.isRepeat = attempts.containsKey(added.fingerprint);
+            attempts.computeIfAbsent(added.fingerprint, first -> new ArrayList<>(1))
+                    .add(added);
         }
         return added;
     }
@@ -184,12 +195,13 @@ final class BatchMatcher {
     /** Sets the offsets of the added batches. */
     void match(LogRepair log, SegmentCopies copies) throws IOException {
         findStored(log, copies);
+        chooseAttempts();
         List<Range> gaps = findGaps(log);
         List<Journaled> pending = new ArrayList<>();
         long next = log.known().start();
         boolean hasMatch = false;
         for (Journaled batch : batches) {
-            if (batch.offset < 0 ? batch.isRecordedOutside(gaps) : isLateRetry(batch)) {
+            if (batch.isRepeat || (batch.offset < 0 && batch.isRecordedOutside(gaps))) {
                 continue;
             }
             if (batch.offset < 0 && batch.mayBeRefused && !hasMatch) {
@@ -240,12 +252,39 @@ final class BatchMatcher {
     }
 
     /**
-     * Returns whether a matched batch only repeats one from before the journal, and so says nothing about its
-     * neighbours. If the segments have {@code a b} and the journal {@code a c b}, then c does not belong between them.
+     * Chooses the attempt that stored each batch, and gives it the batch's match. If one producer's attempts are
+     * {@code b a b b}, that is the second b: the first was refused, and the third was a duplicate.
+     *
+     * <p>If no attempt has the time of the stored batch, all repeat one from before the journal. With {@code a b} in
+     * the segments and {@code a c b} in the journal, c therefore does not belong between them.
      */
-    private boolean isLateRetry(Journaled batch) {
-        Set<Long> times = attemptTimes.get(batch.fingerprint);
-        return times != null && !times.contains(storedTimes.getOrDefault(batch.offset, batch.timeMillis));
+    private void chooseAttempts() {
+        Map<Fingerprint, List<Journaled>> undecided = new HashMap<>();
+        Set<Sequence> awaited = new HashSet<>();
+        attempts.forEach((fingerprint, all) -> {
+            Journaled first = all.get(0);
+            first.isRepeat = true;
+            List<Journaled> candidates = all.stream()
+                    .filter(each -> storedTimes.getOrDefault(first.offset, each.timeMillis) == each.timeMillis)
+                    .toList();
+            if (!candidates.isEmpty()) {
+                undecided.put(fingerprint, candidates);
+                awaited.add(first.sequencePlus(fingerprint.count));
+            }
+        });
+        for (Journaled batch : batches) {
+            List<Journaled> candidates = undecided.getOrDefault(batch.fingerprint, List.of());
+            int index = candidates.indexOf(batch);
+            if (index >= 0 && (index == candidates.size() - 1 || !awaited.contains(batch.sequencePlus(0)))) {
+                Journaled first = attempts.get(batch.fingerprint).get(0);
+                undecided.remove(batch.fingerprint);
+                awaited.remove(first.sequencePlus(batch.fingerprint.count));
+                long offset = first.offset;
+                first.offset = -1;
+                batch.offset = offset;
+                batch.isRepeat = false;
+            }
+        }
     }
 
     /** Returns the offsets that unmatched batches may have, with adjacent ranges joined. */
@@ -272,7 +311,8 @@ final class BatchMatcher {
             return Set.of();
         }
         for (int count = Math.max(beforeCompaction, beforeGap); count > 0; count--) {
-            if (batches.get(count - 1).timeMillis == lastTime.getAsLong()) {
+            Journaled last = batches.get(count - 1);
+            if (!last.isRepeat && last.timeMillis == lastTime.getAsLong()) {
                 return Set.copyOf(batches.subList(0, count));
             }
         }
@@ -296,10 +336,12 @@ final class BatchMatcher {
 
     private void findStored(LogRepair log, SegmentCopies copies) throws IOException {
         Map<Fingerprint, Set<Long>> offsets = new HashMap<>();
+        List<Journaled> distinct =
+                batches.stream().filter(batch -> !batch.isRepeat).toList();
         Map<Fingerprint, List<Journaled>> wanted =
-                batches.stream().collect(Collectors.groupingBy(batch -> batch.fingerprint));
+                distinct.stream().collect(Collectors.groupingBy(batch -> batch.fingerprint));
         Map<Fingerprint, Set<Long>> encryptedLater = new HashMap<>();
-        Map<Fingerprint, List<Journaled>> plaintext = batches.stream()
+        Map<Fingerprint, List<Journaled>> plaintext = distinct.stream()
                 .filter(batch -> batch.plaintextHeader.isPresent())
                 .collect(Collectors.groupingBy(batch -> batch.plaintextHeader.orElseThrow()));
         long oldest =
@@ -307,7 +349,7 @@ final class BatchMatcher {
         log.forEachBatchSince(oldest - RETRY_MILLIS, copies, stored -> {
             Fingerprint fingerprint = Fingerprint.of(stored);
             Fingerprint header = Fingerprint.ofHeader(stored);
-            if (attemptTimes.containsKey(fingerprint) || plaintext.containsKey(header)) {
+            if (attempts.containsKey(fingerprint) || plaintext.containsKey(header)) {
                 storedTimes.put(stored.baseOffset(), stored.appendTimeMillis());
             }
             if (wanted.containsKey(fingerprint)) {

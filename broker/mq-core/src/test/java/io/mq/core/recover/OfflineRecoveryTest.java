@@ -1351,6 +1351,26 @@ class OfflineRecoveryTest {
         assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"m1-text", "m2-text"})
+    void batchTakesThePlaceOfTheAttemptThatStoredIt(String lost) throws IOException {
+        start();
+        openProducer();
+        restart();
+        publish("m0-text");
+        assertThatThrownBy(() -> produce(1, 1, "m2-text")).hasMessageContaining("in order");
+        node.passTime(Duration.ofSeconds(1));
+        produce(1, 0, "m1-text");
+        produce(1, 1, "m2-text");
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, lost);
+        checkpoint = Optional.empty();
+
+        recover();
+
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text");
+    }
+
     @Test
     void gapIsNotFilledInTheOrderOfRefusedAttempts() throws IOException {
         start();
@@ -1362,7 +1382,9 @@ class OfflineRecoveryTest {
         publish("m3-text");
         trimFirstAndDamage("m1-text", "m2-text");
 
-        assertThat(recover()).doesNotContain("copied from the journal");
+        recover();
+
+        assertThat(read("orders", 1)).containsExactly("m1-text", "m2-text", "m3-text");
     }
 
     @Test
