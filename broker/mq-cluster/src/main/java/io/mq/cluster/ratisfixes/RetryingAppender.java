@@ -34,9 +34,9 @@ import org.apache.ratis.util.AwaitForSignal;
  *     replies.
  *   <li>Ratis never lowers a follower's match index, so a follower whose log was rolled back would stay behind until
  *     the next election. This class believes the follower.
- *   <li>Ratis reads the follower's next index twice for one request, and a reply can change it in between. After a
- *     snapshot, it does not notice that the entries no longer follow the request's previous entry, and the follower
- *     logs an error. This class drops such a request, and builds another.
+ *   <li>Ratis reads the follower's next index twice for one request, and a reply can change it in between. Its own
+ *     check is off next to the snapshot index, which this class also sets to lower the match index. The entries would
+ *     not follow the request's previous entry, and the follower would log an error. This class drops such a request.
  * </ul>
  */
 final class RetryingAppender extends GrpcLogAppender {
@@ -167,7 +167,7 @@ final class RetryingAppender extends GrpcLogAppender {
             return null;
         }
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, isHeartbeat || isUnresponsive());
-        if (request != null && !followsItsPreviousEntry(request)) {
+        if (request != null && isOutdated(request, getFollower().getNextIndex())) {
             return null;
         }
         if (request != null && (request.getEntriesCount() > 0 || !isAppending)) {
@@ -187,10 +187,11 @@ final class RetryingAppender extends GrpcLogAppender {
         }
     }
 
-    static boolean followsItsPreviousEntry(AppendEntriesRequestProto request) {
-        return request.getEntriesCount() == 0
-                || !request.hasPreviousLog()
-                || request.getEntries(0).getIndex() == request.getPreviousLog().getIndex() + 1;
+    /** Returns whether the follower's next index has changed while the request was built. */
+    static boolean isOutdated(AppendEntriesRequestProto request, long nextIndex) {
+        return request.getEntriesCount() > 0
+                && (request.getEntries(0).getIndex() != nextIndex
+                        || (request.hasPreviousLog() && request.getPreviousLog().getIndex() + 1 != nextIndex));
     }
 
     /**

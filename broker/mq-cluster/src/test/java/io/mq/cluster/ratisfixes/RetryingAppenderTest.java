@@ -23,14 +23,14 @@ class RetryingAppenderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"8, true", "9, false", "7, false", ", true"})
-    void entriesMustFollowThePreviousEntryIfTheRequestNamesOne(Long previous, boolean isSent) {
+    @CsvSource({"8, 9, false", ", 9, false", "9, 9, true", "7, 9, true", "8, 12, true"})
+    void requestMustFitTheFollowersNextIndex(Long previous, long nextIndex, boolean isOutdated) {
         var request = AppendEntriesRequestProto.newBuilder()
                 .addEntries(LogEntryProto.newBuilder().setIndex(9));
         if (previous != null) {
             request.setPreviousLog(TermIndexProto.newBuilder().setIndex(previous));
         }
 
-        assertThat(RetryingAppender.followsItsPreviousEntry(request.build())).isEqualTo(isSent);
+        assertThat(RetryingAppender.isOutdated(request.build(), nextIndex)).isEqualTo(isOutdated);
     }
 }
