@@ -113,6 +113,11 @@ public final class Login implements AutoCloseable {
         software = softwareName.isEmpty() ? "" : cut(softwareName + "/" + softwareVersion);
     }
 
+    /** Returns whether the client has identified itself as Kafka's Java client, which it does from version 2.4. */
+    public boolean isJavaClient() {
+        return software.startsWith("apache-kafka-java/");
+    }
+
     private static String cut(String text) {
         return text.substring(0, Math.min(text.length(), NAME_CHARS_MAX));
     }

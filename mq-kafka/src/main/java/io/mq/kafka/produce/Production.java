@@ -10,11 +10,13 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.ReadPool;
 import io.mq.core.memory.Share;
+import io.mq.core.message.Names;
 import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.ClientText;
 import io.mq.kafka.api.KafkaErrors;
 import io.mq.kafka.api.ThrottledWarning;
+import io.mq.kafka.auth.Login;
 import io.mq.kafka.produce.ProducerConnection.Position;
 import io.mq.kafka.produce.SequenceGaps.Outcome;
 import io.mq.kafka.record.InboundConverter;
@@ -95,7 +97,12 @@ final class Production {
         this.call = call;
         this.session = call.session().kafkaRecords();
         this.connection = connection;
-        this.firstBatches = call.state(FirstBatches.class, () -> new FirstBatches(account(Share.CONNECTIONS)));
+        this.firstBatches = call.state(
+                FirstBatches.class,
+                () -> new FirstBatches(
+                        account(Share.CONNECTIONS),
+                        broker.clock().latest(),
+                        Login.of(call).isJavaClient()));
         this.request = request;
         this.oversized = oversized;
         this.storesVerbatim = storesVerbatim;
@@ -123,7 +130,10 @@ final class Production {
         } else {
             var unused = turn.thenRunAsync(this::proceed, call.worker());
         }
-        return call.state(SequenceGaps.class, () -> new SequenceGaps(account(Share.CONNECTIONS)))
+        return call.state(
+                        SequenceGaps.class,
+                        () -> new SequenceGaps(
+                                account(Share.CONNECTIONS), broker.clock().latest()))
                 .reviseInOrder(settled)
                 .thenApply(done -> response);
     }
@@ -235,18 +245,17 @@ final class Production {
             }
             first = position;
             partition = session.requireWritable(name.topic(), name.partition());
-            long nowMillis = broker.clock().latest().millis();
             if (isIdempotent && partition.knowsProducer(produced.producerId())) {
                 first = null;
             } else if (isIdempotent) {
-                firstBatches.requireMayStart(name, first, nowMillis);
+                firstBatches.requireMayStart(name, first);
             }
             return InboundConverter.convert(
                     produced,
                     partition.topic(),
                     session.limits().messageBytesMax(),
                     bytesMax,
-                    nowMillis,
+                    broker.clock().latest().millis(),
                     storesVerbatim && partition.acceptsVerbatim());
         }
 
@@ -346,8 +355,10 @@ final class Production {
             if (request.acks() == 0) {
                 // As in Kafka, this is the only way to make the client refresh its metadata.
                 close("a batch with acks=0 was refused: " + cause.getMessage());
-            } else if (first != null) {
-                firstBatches.failed(name, first);
+            } else if (first != null
+                    && name.topic().length() <= Names.CHARS_MAX
+                    && !firstBatches.tryAddFailure(name, first)) {
+                close("the first batches for too many partitions were refused");
             } else if (position == null
                     && (Failures.hasReason(cause, Reason.BROKER_BUSY) || Failures.hasReason(cause, Reason.DISK_FULL))) {
                 // Without sequence numbers, a pipelined batch cannot be told from the retry of this one.

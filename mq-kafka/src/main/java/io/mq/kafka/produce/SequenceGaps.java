@@ -3,6 +3,8 @@ package io.mq.kafka.produce;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Names;
 import io.mq.kafka.produce.ProducerConnection.Position;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -26,15 +28,15 @@ final class SequenceGaps implements AutoCloseable {
     static final int PARTITIONS_MAX = 128;
 
     /** Each partition's latest batch, if the client was told to retry it. */
-    private final FailedBatches<TopicPartition, Position> retriable;
+    private final FailedBatches<TopicPartition> retriable;
 
     private CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
 
     /** The outcome of an idempotent producer's batch. */
     record Outcome(TopicPartition partition, Position batch, PartitionProduceResponse result) {}
 
-    SequenceGaps(MemoryAccount memory) {
-        retriable = new FailedBatches<>(memory, PARTITIONS_MAX);
+    SequenceGaps(MemoryAccount memory, InstantSource clock) {
+        retriable = new FailedBatches<>(memory, clock, PARTITIONS_MAX, Duration.ZERO);
     }
 
     /**
@@ -62,7 +64,7 @@ final class SequenceGaps implements AutoCloseable {
         }
         if (Errors.forCode(result.errorCode()).exception() instanceof RetriableException
                 && outcome.partition.topic().length() <= Names.CHARS_MAX) {
-            retriable.add(outcome.partition, outcome.batch, oldest -> true);
+            var unused = retriable.tryPut(outcome.partition, outcome.batch);
         }
     }
 

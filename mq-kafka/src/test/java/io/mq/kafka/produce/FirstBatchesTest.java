@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.kafka.produce.ProducerConnection.Position;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -21,15 +23,15 @@ class FirstBatchesTest {
     private static final Position BATCH = new Position(1, 0, 5);
 
     private final MemoryAccount memory = new MemoryAccount(Share.CONNECTIONS, 1 << 20);
-    private final FirstBatches batches = new FirstBatches(memory);
     private long nowMillis;
+    private FirstBatches batches = new FirstBatches(memory, () -> Instant.ofEpochMilli(nowMillis), true);
 
     private boolean tryStore(int partition, Position batch) {
         TopicPartition name = new TopicPartition("t", partition);
         try {
-            batches.requireMayStart(name, batch, nowMillis);
+            batches.requireMayStart(name, batch);
         } catch (NotEnoughReplicasException e) {
-            batches.failed(name, batch);
+            assertThat(batches.tryAddFailure(name, batch)).isTrue();
             return false;
         }
         batches.succeeded(name, batch);
@@ -45,6 +47,26 @@ class FirstBatchesTest {
     }
 
     @Test
+    void batchThatWasStoredThroughAnotherNodeIsForgotten() {
+        assertThat(List.of(tryStore(0, BATCH), tryStore(1, BATCH))).containsOnly(false);
+
+        nowMillis += FailedBatches.AGE_MAX.toMillis();
+
+        Position later = new Position(1, 0, 100);
+        assertThat(List.of(tryStore(0, later), tryStore(0, later))).containsExactly(false, true);
+        assertThat(memory.used()).isZero();
+    }
+
+    @Test
+    void otherClientsMustReconnectIfAFailureCannotBeRemembered() {
+        batches = new FirstBatches(memory, InstantSource.fixed(Instant.EPOCH), false);
+
+        assertThat(IntStream.rangeClosed(0, FirstBatches.FAILURES_MAX)
+                        .filter(partition -> !batches.tryAddFailure(new TopicPartition("t", partition), BATCH)))
+                .containsExactly(FirstBatches.FAILURES_MAX);
+    }
+
+    @Test
     void producersThatShareAConnectionResumeIndependently() {
         Position other = new Position(2, 0, 5);
         assertThat(List.of(tryStore(0, BATCH), tryStore(0, other))).containsOnly(false);
@@ -57,7 +79,7 @@ class FirstBatchesTest {
     void producerWithMorePartitionsThanTheLimitResumesInAll(boolean isMemoryFull) {
         long usedByOthers = isMemoryFull ? memory.limit() : 0;
         memory.charge(usedByOthers);
-        int limit = isMemoryFull ? FailedBatches.ASSURED : FirstBatches.REFUSALS_MAX;
+        int limit = isMemoryFull ? FailedBatches.ASSURED : FirstBatches.FAILURES_MAX;
         List<Integer> waiting =
                 new ArrayList<>(IntStream.range(0, 3 * limit).boxed().toList());
 
@@ -83,7 +105,7 @@ class FirstBatchesTest {
 
     @Test
     void refusalsThatAreNeverRetriedMakeRoomForOthers() {
-        IntStream.rangeClosed(1, FirstBatches.REFUSALS_MAX).forEach(partition -> tryStore(partition, BATCH));
+        IntStream.rangeClosed(1, FirstBatches.FAILURES_MAX).forEach(partition -> tryStore(partition, BATCH));
         assertThat(List.of(tryStore(0, BATCH), tryStore(0, BATCH))).containsOnly(false);
 
         nowMillis += FirstBatches.RETRY_TIME.toMillis();

@@ -39,9 +39,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
@@ -292,13 +295,19 @@ class ProduceTest {
         }
 
         assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(error(idempotent(8, 0, 0, "0"))).isEqualTo(Errors.NONE);
         assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.NONE);
         assertThat(values(kafka, topic)).containsExactly("0", "1");
     }
 
+    private void identifyAs(String software) {
+        client.call(new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1"), 3);
+    }
+
     @Test
-    void batchThatOvertakesAProducersFirstIsRefusedWhileThatOneFails() {
+    void batchThatOvertakesAJavaProducersFirstIsRefusedWhileThatOneFails() {
+        identifyAs("apache-kafka-java");
         assertThat(error(idempotent(44, 0, 1, "1"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         isLeading = false;
         try {
@@ -314,7 +323,13 @@ class ProduceTest {
     }
 
     @Test
-    void forgottenProducerResumesWithItsOldestBatch() {
+    void forgottenProducerOfAnotherClientNeedsNoRetry() {
+        assertThat(error(idempotent(46, 0, 7, "7"))).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void forgottenJavaProducerResumesWithItsOldestBatch() {
+        identifyAs("apache-kafka-java");
         for (int sequence : new int[] {8, 7, 8}) {
             assertThat(error(idempotent(45, 0, sequence, "refused"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         }
@@ -322,6 +337,21 @@ class ProduceTest {
         assertThat(error(idempotent(45, 0, 7, "7"))).isEqualTo(Errors.NONE);
         assertThat(error(idempotent(45, 0, 8, "8"))).isEqualTo(Errors.NONE);
         assertThat(values(kafka, topic)).containsExactly("7", "8");
+    }
+
+    @Test
+    void javaProducerRetriesOnceAfterItsTopicWasRecreated() throws Exception {
+        var producer = kafka.producer();
+        producer.send(new ProducerRecord<>(topic, VALUE)).get();
+        kafka.broker().topics().delete(topic).join();
+        kafka.broker().topics().create(topic, 1, TopicConfig.DEFAULTS).join();
+
+        assertThat(producer.send(new ProducerRecord<>(topic, VALUE)).get().offset())
+                .isZero();
+        assertThat(producer.metrics().values())
+                .filteredOn(metric -> metric.metricName().name().equals("record-retry-total"))
+                .extracting(Metric::metricValue)
+                .containsOnly(1.0);
     }
 
     @Test

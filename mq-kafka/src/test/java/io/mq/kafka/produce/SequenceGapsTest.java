@@ -11,6 +11,7 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.kafka.produce.ProducerConnection.Position;
 import io.mq.kafka.produce.SequenceGaps.Outcome;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.Test;
 
 class SequenceGapsTest {
 
-    private final SequenceGaps gaps = new SequenceGaps(new MemoryAccount(Share.CONNECTIONS, 1 << 20));
+    private final SequenceGaps gaps =
+            new SequenceGaps(new MemoryAccount(Share.CONNECTIONS, 1 << 20), InstantSource.system());
 
     @Test
     void gapWaitsForTheOutcomeOfTheEarlierRequest() {
