@@ -125,6 +125,8 @@ final class Machine {
     }
 
     Reply<Broker> start() {
+        // Recovery ends with a checkpoint, so a node refuses to start while its database fails.
+        failCheckpointsFor(Duration.ZERO);
         broker = null;
         process = new Scheduler.TaskGroup();
         BrokerConfig config = scenario.brokerConfig(store);
@@ -166,7 +168,6 @@ final class Machine {
         SimulatedDisk.Survival survival = scenario.oneOf(SimulatedDisk.Survival.values());
         scheduler.trace().add("power cut; of the data without an fsync survives: " + survival);
         cutPowerAfter(-1);
-        failCheckpointsFor(Duration.ZERO);
         mount(disk.afterPowerCut(survival, scenario.random));
         process.kill();
     }
