@@ -22,6 +22,7 @@ import io.mq.core.queue.admin.RedriveRequest;
 import io.mq.core.queue.context.DamagedRecords;
 import io.mq.core.queue.lease.LeasedBatch;
 import io.mq.core.queue.lease.LeasedMessage;
+import io.mq.core.queue.lease.Selection;
 import io.mq.core.queue.lease.WorkRequest;
 import io.mq.core.queue.lease.Worker;
 import io.mq.core.queue.maintenance.Purged;
@@ -41,11 +42,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the effect of a flipped bit in queued or scheduled messages. */
@@ -73,6 +76,24 @@ class DamagedMessagesTest extends QueueFixture {
                 .list(TOPIC, GROUP, new Listing.Request(state, "", 0, ""))
                 .join()
                 .messages();
+    }
+
+    private void join(WorkRequest request, int prefetch, int batchSize, Consumer<LeasedBatch> receiver) {
+        Worker worker = new Worker() {
+            @Override
+            public int availableCredit() {
+                return batchSize;
+            }
+
+            @Override
+            public void take(LeasedBatch leasedBatch) {
+                receiver.accept(leasedBatch);
+            }
+
+            @Override
+            public void end(BrokerException reason) {}
+        };
+        queues().join(request, OptionalInt.of(prefetch), worker).join();
     }
 
     private int skip(long offset) {
@@ -122,26 +143,11 @@ class DamagedMessagesTest extends QueueFixture {
         damage("0", "<batch");
         List<String> received = new CopyOnWriteArrayList<>();
 
-        queues().join(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()), OptionalInt.of(1), new Worker() {
-                    @Override
-                    public int availableCredit() {
-                        return 1;
-                    }
-
-                    @Override
-                    public void take(LeasedBatch leasedBatch) {
-                        var unused = leasedBatch
-                                .open()
-                                .whenComplete((messages, failure) -> received.addAll(
-                                        failure == null ? texts(messages) : List.of(failure.toString())));
-                    }
-
-                    @Override
-                    public void end(BrokerException reason) {
-                        received.add(reason.toString());
-                    }
-                })
-                .join();
+        join(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()), 1, 1, batch -> {
+            var unused = batch.open()
+                    .whenComplete((messages, failure) ->
+                            received.addAll(failure == null ? texts(messages) : List.of(failure.toString())));
+        });
 
         await().untilAsserted(() -> assertThat(received).containsExactly("last"));
         awaitCount(DeliveryState.PARKED, 3);
@@ -149,6 +155,36 @@ class DamagedMessagesTest extends QueueFixture {
         await().untilAsserted(
                         () -> assertThat(fixture.broker().status().health().problems())
                                 .anyMatch(problem -> problem.startsWith("damaged messages cannot be delivered")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 3", "true, 3", "false, 1"})
+    void damagedMessageHoldsBackLaterLeasedMessagesWithItsKey(boolean isDamageKnown, int batchSize) throws IOException {
+        publish(record("a", "<first>"));
+        publish(record("a", "second"), record("b", "other"));
+        settle(receive(3), Action.RELEASE);
+        damage("0", "<first");
+        if (isDamageKnown) {
+            assertThat(list(DeliveryState.READY).get(0).message().record().headers())
+                    .containsExactly(new Header("mq.damaged", "true"));
+        }
+        List<LeasedBatch> batches = new CopyOnWriteArrayList<>();
+        WorkRequest request = new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty())
+                .withSelection(Selection.parse("", false, true));
+        join(request, 3, batchSize, batches::add);
+        await().until(() -> batches.stream().mapToInt(LeasedBatch::count).sum() == (isDamageKnown ? 2 : 3));
+
+        List<LeasedMessage> received =
+                batches.stream().flatMap(batch -> batch.open().join().stream()).toList();
+
+        assertThat(texts(received)).containsExactly("other");
+        settle(received, Action.ACK);
+        damage("0", "<first");
+        awaitCount(DeliveryState.READY, 1);
+        List<LeasedMessage> first = receive(3);
+        assertThat(texts(first)).containsExactly("<first>");
+        settle(first, Action.ACK);
+        assertThat(texts(receive(3))).containsExactly("second");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mq.core.queue.lease;
 
 import io.mq.batch.Record;
+import io.mq.core.backlog.Item;
 import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
@@ -31,6 +32,7 @@ public final class LeasedBatch {
     private final LeaseTerms terms;
     private final List<Share> shares;
     private final int bytes;
+    private final Withdrawals withdrawals;
     private final Runnable permissionCheck;
 
     /** The messages granted by one lease in one partition. */
@@ -54,12 +56,19 @@ public final class LeasedBatch {
         }
     }
 
-    LeasedBatch(QueueContext context, Topic topic, LeaseTerms terms, List<Share> shares, Runnable permissionCheck) {
+    LeasedBatch(
+            QueueContext context,
+            Topic topic,
+            LeaseTerms terms,
+            List<Share> shares,
+            Withdrawals withdrawals,
+            Runnable permissionCheck) {
         this.context = context;
         this.topic = topic;
         this.terms = terms;
         this.shares = List.copyOf(shares);
         this.bytes = shares.stream().mapToInt(Share::bytes).sum();
+        this.withdrawals = withdrawals;
         this.permissionCheck = permissionCheck;
     }
 
@@ -77,7 +86,8 @@ public final class LeasedBatch {
 
     /**
      * Reads the messages, omitting those that the group's filter rejects at this delivery attempt. If the read fails,
-     * all messages are released. Messages that would have to wait for a download are released and omitted.
+     * all messages are released. Messages that would have to wait for a download are released and omitted. Damaged
+     * messages are parked and omitted. Later messages with their keys are omitted too.
      */
     public CompletableFuture<List<LeasedMessage>> open() {
         return open(Function.identity());
@@ -104,14 +114,35 @@ public final class LeasedBatch {
         List<LeasedMessage> messages = new ArrayList<>(count());
         CompletableFuture<?>[] releases =
                 shares.stream().map(share -> read(share, messages)).toArray(CompletableFuture[]::new);
+        // Convert on a delivery thread, because the commands complete on the journal thread.
+        CompletableFuture<T> converted = withdrawals
+                .whenApplied(shares)
+                .map(applied -> applied.thenApplyAsync(
+                        done -> {
+                            shares.forEach(share -> removeRevoked(share, messages));
+                            return deliver(messages, convert);
+                        },
+                        context.delivery()::execute))
+                .orElseGet(() -> CompletableFuture.completedFuture(deliver(messages, convert)));
+        // Wait for the releases, or the consumer's next receive call could find the queue empty.
+        return converted.thenCompose(result -> CompletableFuture.allOf(releases).handle((released, failure) -> result));
+    }
+
+    private <T> T deliver(List<LeasedMessage> messages, Function<List<LeasedMessage>, T> convert) {
         if (!messages.isEmpty()) {
             long delay = context.now() - messages.get(0).message().appendTime().toEpochMilli();
             context.delivery().listener().delivered(topic, messages.size(), bytes(), Math.max(0, delay));
         }
-        // Convert now, because the releases complete on the journal thread.
-        T converted = convert.apply(messages);
-        // Wait for the releases, or the consumer's next receive call could find the queue empty.
-        return CompletableFuture.allOf(releases).handle((released, failure) -> converted);
+        return convert.apply(messages);
+    }
+
+    private void removeRevoked(Share share, List<LeasedMessage> messages) {
+        String tokenSuffix = Token.suffixOf(share.leaseId);
+        messages.removeIf(each -> each.tokenSuffix().equals(tokenSuffix)
+                && find(share.queue, each.message().offset())
+                        .flatMap(Item::lease)
+                        .filter(lease -> lease.id() == share.leaseId)
+                        .isEmpty());
     }
 
     /** Returns a future that completes when the messages that need a download are back in the queue. */
@@ -124,19 +155,24 @@ public final class LeasedBatch {
         // the lease's byte limit. If its file has been restored since, it is readable and may be large. Add up the real
         // sizes of such messages, and release the remaining ones once the total exceeds BYTES_MAX.
         long unsizedBytes = 0;
+        boolean hasDamage = false;
+        boolean needsDownload = false;
         for (Granted each : share.granted) {
             if (each.bytes() == 0 && unsizedBytes > QueueContext.BYTES_MAX) {
                 dropped.add(new MessageSettlement(each.offset(), share.leaseId, SettlementAction.RELEASE));
+                hasDamage = true;
                 continue;
             }
             ReadResult<Record> content = readContent(share.queue, each);
             if (content.isDownloading()) {
                 // Release the later messages too, because they may have the same key.
                 dropped.addAll(share.released().subList(share.granted.indexOf(each), share.granted.size()));
-                return context.settle(topic, share.queue, dropped);
+                needsDownload = true;
+                break;
             }
             if (content.isDamaged()) {
                 dropped.add(DamageReport.park(each.offset(), share.leaseId));
+                hasDamage = true;
                 continue;
             }
             Optional<Record> record = content.orEmpty();
@@ -153,8 +189,11 @@ public final class LeasedBatch {
                 dropped.add(new MessageSettlement(each.offset(), share.leaseId, SettlementAction.FILTER));
             }
         }
-        context.settleInBackground(topic, share.queue, dropped);
-        return CompletableFuture.completedFuture(null);
+        CompletableFuture<?> settled = context.settleAll(topic, share.queue, dropped);
+        if (hasDamage) {
+            withdrawals.add(share.queue, settled);
+        }
+        return needsDownload ? settled : CompletableFuture.completedFuture(null);
     }
 
     private ReadResult<Record> readContent(QueueId queue, Granted granted) {
@@ -163,10 +202,14 @@ public final class LeasedBatch {
             return content;
         }
         // Retention may have moved the record to a side log after it was leased.
-        return context.state()
-                .backlog(queue.group(), topic, queue.partition().partition())
-                .flatMap(backlog -> backlog.find(granted.offset()))
+        return find(queue, granted.offset())
                 .map(item -> context.records().content(topic, item.content()))
                 .orElse(content);
+    }
+
+    private Optional<Item> find(QueueId queue, long offset) {
+        return context.state()
+                .backlog(queue.group(), topic, queue.partition().partition())
+                .flatMap(backlog -> backlog.find(offset));
     }
 }

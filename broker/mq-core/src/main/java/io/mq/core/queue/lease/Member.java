@@ -24,6 +24,7 @@ public abstract class Member {
     final long id;
 
     final MemberLeases leases;
+    final Withdrawals withdrawals;
 
     /** The partitions in which the {@link LeasePlanner} has found nothing for this member's current request. */
     final BitSet exhaustedPartitions = new BitSet();
@@ -44,6 +45,7 @@ public abstract class Member {
         this.request = request;
         this.id = context.random().nextLong();
         this.leases = new MemberLeases(context, this);
+        this.withdrawals = new Withdrawals(request.takesKeyRuns());
     }
 
     /**
@@ -171,7 +173,7 @@ public abstract class Member {
     }
 
     final LeasedBatch leasedBatch(Topic topic, List<LeasedBatch.Share> shares, LeaseTerms terms) {
-        return new LeasedBatch(context, topic, terms, shares, request.permissionCheck());
+        return new LeasedBatch(context, topic, terms, shares, withdrawals, request.permissionCheck());
     }
 
     /** Returns whether the member still waits for something that may never succeed, such as a download. */

@@ -191,7 +191,7 @@ final class PartitionSource {
             return false;
         }
         LeasedBatch.Share written = withoutUnwritten(share);
-        lease.granted(withoutDamaged(written));
+        lease.granted(withoutDamaged(written, lease.member()));
         return written.granted().size() == share.granted().size();
     }
 
@@ -220,18 +220,18 @@ final class PartitionSource {
      * Parks the messages that are known to be damaged and returns the rest. A receive call can then continue with later
      * messages instead of returning nothing.
      */
-    private LeasedBatch.Share withoutDamaged(LeasedBatch.Share share) {
+    private LeasedBatch.Share withoutDamaged(LeasedBatch.Share share, Member member) {
         if (context.records().damaged().isEmpty()) {
             return share;
         }
         Map<Boolean, List<Granted>> byDamage = share.granted().stream()
                 .collect(Collectors.partitioningBy(each -> context.records().isDamaged(each.content())));
-        context.settleInBackground(
-                topic,
-                share.queue(),
-                byDamage.get(true).stream()
-                        .map(each -> DamageReport.park(each.offset(), share.leaseId()))
-                        .toList());
+        List<MessageSettlement> parked = byDamage.get(true).stream()
+                .map(each -> DamageReport.park(each.offset(), share.leaseId()))
+                .toList();
+        if (!parked.isEmpty()) {
+            member.withdrawals.add(queue, context.settleAll(topic, share.queue(), parked));
+        }
         return new LeasedBatch.Share(share.queue(), share.leaseId(), byDamage.get(false));
     }
 
