@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Timer;
+import java.util.TimerTask;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -64,8 +66,29 @@ public final class RatisGlobals {
     public static void stopThreads() throws ReflectiveOperationException {
         if (Deployment.contains(TimeoutTimer.class)) {
             stopSharedPools();
-            timers().forEach(Timer::cancel);
+            stop(timers());
         }
+    }
+
+    /** Waits for the running tasks too, which {@link Timer#cancel} does not, because they may still load classes. */
+    static void stop(List<Timer> timers) {
+        CountDownLatch stopped = new CountDownLatch(timers.size());
+        for (Timer timer : timers) {
+            TimerTask last = new TimerTask() {
+                @Override
+                public void run() {
+                    timer.cancel();
+                    stopped.countDown();
+                }
+            };
+            try {
+                timer.schedule(last, 0);
+            } catch (IllegalStateException alreadyStopped) {
+                stopped.countDown();
+            }
+        }
+        var unused = Uninterruptibles.awaitUninterruptibly(stopped, STOP_SECONDS, TimeUnit.SECONDS);
+        timers.forEach(Timer::cancel);
     }
 
     /**
