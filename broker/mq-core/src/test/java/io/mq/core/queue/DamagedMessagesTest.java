@@ -78,7 +78,10 @@ class DamagedMessagesTest extends QueueFixture {
                 .messages();
     }
 
-    private void join(WorkRequest request, int prefetch, int batchSize, Consumer<LeasedBatch> receiver) {
+    /** Returns a future that completes if the broker ends the stream. */
+    private CompletableFuture<BrokerException> join(
+            WorkRequest request, int prefetch, int batchSize, Consumer<LeasedBatch> receiver) {
+        CompletableFuture<BrokerException> ended = new CompletableFuture<>();
         Worker worker = new Worker() {
             @Override
             public int availableCredit() {
@@ -91,9 +94,12 @@ class DamagedMessagesTest extends QueueFixture {
             }
 
             @Override
-            public void end(BrokerException reason) {}
+            public void end(BrokerException reason) {
+                ended.complete(reason);
+            }
         };
         queues().join(request, OptionalInt.of(prefetch), worker).join();
+        return ended;
     }
 
     private int skip(long offset) {
@@ -143,13 +149,14 @@ class DamagedMessagesTest extends QueueFixture {
         damage("0", "<batch");
         List<String> received = new CopyOnWriteArrayList<>();
 
-        join(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()), 1, 1, batch -> {
+        var ended = join(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()), 1, 1, batch -> {
             var unused = batch.open()
                     .whenComplete((messages, failure) ->
                             received.addAll(failure == null ? texts(messages) : List.of(failure.toString())));
         });
 
         await().untilAsserted(() -> assertThat(received).containsExactly("last"));
+        assertThat(ended).isNotDone();
         awaitCount(DeliveryState.PARKED, 3);
         assertThat(problems()).singleElement().asString().contains("offset 1 to 3;");
         await().untilAsserted(
@@ -171,13 +178,14 @@ class DamagedMessagesTest extends QueueFixture {
         List<LeasedBatch> batches = new CopyOnWriteArrayList<>();
         WorkRequest request = new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty())
                 .withSelection(Selection.parse("", false, true));
-        join(request, 3, batchSize, batches::add);
+        var ended = join(request, 3, batchSize, batches::add);
         await().until(() -> batches.stream().mapToInt(LeasedBatch::count).sum() == (isDamageKnown ? 2 : 3));
 
         List<LeasedMessage> received =
                 batches.stream().flatMap(batch -> batch.open().join().stream()).toList();
 
         assertThat(texts(received)).containsExactly("other");
+        assertThat(ended).isNotDone();
         settle(received, Action.ACK);
         damage("0", "<first");
         awaitCount(DeliveryState.READY, 1);
