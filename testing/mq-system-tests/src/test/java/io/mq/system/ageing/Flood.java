@@ -95,28 +95,27 @@ enum Flood {
 
     void runUntilRefused(AgeingNode node, String prefix) throws IOException, InterruptedException {
         node.rest("POST", "topics", "{'name': '%s', 'partitions': %d}".formatted(topic(), partitionCount));
-        try (WireClient wire = node.kafkaWire()) {
-            int served = 0;
-            while (served < CLIENTS_MAX && isServed(wire, prefix, served)) {
-                served++;
-            }
-            assertThat(served).as("the %ss before the first refusal", noun).isStrictlyBetween(CLIENTS_MIN, CLIENTS_MAX);
+        int served = 0;
+        while (served < CLIENTS_MAX && isServed(node, prefix, served)) {
+            served++;
         }
+        assertThat(served).as("the %ss before the first refusal", noun).isStrictlyBetween(CLIENTS_MIN, CLIENTS_MAX);
     }
 
     /** Clients keep arriving meanwhile, because the problem ends when there is room again or nobody is refused. */
-    void awaitHealthProblem(AgeingNode node, String prefix) throws IOException {
+    void awaitHealthProblem(AgeingNode node, String prefix) {
         AtomicInteger arrivals = new AtomicInteger(CLIENTS_MAX);
-        try (WireClient wire = node.kafkaWire()) {
-            AgeingNode.await().untilAsserted(() -> {
-                assertThat(isServed(wire, prefix, arrivals.incrementAndGet())).isFalse();
-                assertThat(node.status().health().problems())
-                        .anyMatch(problem -> problem.contains("metadata/" + noun) && problem.contains(topic()));
-            });
-        }
+        AgeingNode.await().untilAsserted(() -> {
+            assertThat(isServed(node, prefix, arrivals.incrementAndGet())).isFalse();
+            assertThat(node.status().health().problems())
+                    .anyMatch(problem -> problem.contains("metadata/" + noun) && problem.contains(topic()));
+        });
     }
 
-    private boolean isServed(WireClient wire, String prefix, int number) {
-        return visit(wire, prefix + "-" + number).allMatch(code -> code == Errors.NONE.code());
+    /** Each client has its own connection, because the node closes one on which too many first batches were refused. */
+    private boolean isServed(AgeingNode node, String prefix, int number) throws IOException {
+        try (WireClient wire = node.kafkaWire()) {
+            return visit(wire, prefix + "-" + number).allMatch(code -> code == Errors.NONE.code());
+        }
     }
 }
