@@ -7,6 +7,7 @@ import io.mq.cli.message.ProgramSink;
 import io.mq.cli.message.QueueReader;
 import io.mq.cli.message.ReadSpec;
 import io.mq.cli.message.Sink;
+import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
@@ -157,13 +158,14 @@ public final class ConsumeCommand implements Runnable {
             shell.hint("Reading '" + String.join("', '", spec.topics())
                     + "' until Ctrl-C; use --exit to stop after the existing messages.");
         }
+        RestClient rest = call.rest().waitingThroughOutages(spec.outageMax());
         if (isQueue) {
-            new QueueReader(spec, sink, shell).read(call.rest(), concurrency, isByPriority);
+            new QueueReader(spec, sink, shell).read(rest, concurrency, isByPriority);
         } else {
             List<EndOffsetTracker> ends = described.stream()
-                    .map(topic -> new EndOffsetTracker(call.rest(), spec, topic, EndOffsetTracker.Fallback.NONE))
+                    .map(topic -> new EndOffsetTracker(rest, spec, topic, EndOffsetTracker.Fallback.NONE))
                     .toList();
-            new LogReader(spec, sink, shell.stop()).read(call.rest(), ends);
+            new LogReader(spec, sink, shell.stop()).read(rest, ends);
         }
     }
 

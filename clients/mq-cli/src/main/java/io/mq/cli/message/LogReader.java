@@ -131,7 +131,9 @@ public final class LogReader {
                 if (IGNORED_COMMIT_ERRORS.contains(e.reason())) {
                     return;
                 }
-                boolean mustEnd = spec.exitsAtEnd() || spec.hasTimedOutSince(startNanos);
+                boolean mustEnd = spec.exitsAtEnd()
+                        ? System.nanoTime() - startNanos > spec.outageMax().toNanos()
+                        : spec.hasTimedOutSince(startNanos);
                 if (!Grpc.isTimeout(e) || stop.isRequested() || (isRetry && mustEnd)) {
                     throw e;
                 }

@@ -3,6 +3,7 @@ package io.mq.cli.message;
 import io.mq.cli.node.Grpc;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
+import io.mq.cli.node.UnavailableException;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Shell;
@@ -155,8 +156,18 @@ public final class QueueReader {
 
     private boolean isDrained(RestClient rest) {
         Duration idle = running.get() > 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - lastActiveNanos);
-        Json described = rest.get(Route.of("groups", group));
-        return drains.stream().allMatch(drain -> drain.isDrained(described, idle));
+        try {
+            Json described = rest.get(Route.of("groups", group));
+            return drains.stream().allMatch(drain -> drain.isDrained(described, idle));
+        } catch (UnavailableException e) {
+            if (running.get() > 0) {
+                // The node may be back before these messages are done.
+                return false;
+            }
+            // A normal close would wait for the node, to send the last acknowledgements.
+            workers.forEach(worker -> worker.close(Duration.ZERO));
+            throw e;
+        }
     }
 
     private void onMessage(LeasedMessage message, QueueWorker worker) {

@@ -23,6 +23,9 @@ public record ReadSpec(
         boolean exitsAtEnd,
         Optional<Duration> timeout) {
 
+    /** Enough for a node to restart. */
+    private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
+
     /** Returns a specification that reads all messages currently in the topic. */
     public static ReadSpec whole(String topic) {
         return new ReadSpec(
@@ -34,6 +37,11 @@ public record ReadSpec(
                 Long.MAX_VALUE,
                 true,
                 Optional.empty());
+    }
+
+    /** Returns how long a reader that {@link #exitsAtEnd} waits for an unavailable node. */
+    public Duration outageMax() {
+        return timeout.filter(span -> span.compareTo(OUTAGE_MAX) < 0).orElse(OUTAGE_MAX);
     }
 
     boolean hasTimedOutSince(long nanos) {

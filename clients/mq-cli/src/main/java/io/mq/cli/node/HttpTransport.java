@@ -68,22 +68,21 @@ final class HttpTransport {
                     response.getCode(),
                     response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
         } catch (SSLException e) {
-            throw ExitException.failed(
-                    "the TLS connection to %s failed: %s; %s".formatted(server, e.getMessage(), tlsAdvice(e)));
+            String failure = "the TLS connection to %s failed: %s; ".formatted(server, e.getMessage());
+            throw e.getCause() instanceof CertificateException
+                    ? ExitException.failed(
+                            failure
+                                    + "use --ca to specify the CA that signed the node's certificate, and a host name from that certificate")
+                    : new UnavailableException(
+                            failure + "retry if the node is still starting, or check that it uses TLS on this port");
         } catch (SocketTimeoutException e) {
-            throw ExitException.failed("%s did not respond in time%s".formatted(server, outcomeWarning));
+            throw new UnavailableException("%s did not respond in time%s".formatted(server, outcomeWarning));
         } catch (IOException | HttpException e) {
             // Omit the exception's message, which may contain raw bytes from another protocol.
-            throw ExitException.failed(
-                    "%s sent no valid HTTP response%s; --server must be a node's HTTP address, with https:// if it uses TLS"
+            throw new UnavailableException(
+                    "%s sent no valid HTTP response%s; check that the node is still running, and that --server is its HTTP address, with https:// if it uses TLS"
                             .formatted(server, outcomeWarning));
         }
-    }
-
-    private static String tlsAdvice(SSLException failure) {
-        return failure.getCause() instanceof CertificateException
-                ? "use --ca to specify the CA that signed the node's certificate, and a host name from that certificate"
-                : "retry if the node is still starting, or check that it uses TLS on this port";
     }
 
     private ClassicHttpRequest request(String method, Route route, String body, Map<String, String> headers) {
@@ -119,7 +118,7 @@ final class HttpTransport {
             socket.connect(
                     new InetSocketAddress(server.getHost(), port), Math.min(CONNECT_MILLIS_MAX, readTimeoutMillis));
         } catch (IOException e) {
-            throw ExitException.failed(server
+            throw new UnavailableException(server
                     + " is unreachable; start a node with 'mq server', or specify another address with --server");
         }
         socket.setSoTimeout(readTimeoutMillis);

@@ -34,6 +34,9 @@ public final class RestClient {
     private final StopRequest stop;
     private final Consumer<String> warnings;
 
+    /** For how long a GET is repeated while the node is unavailable. */
+    private final Duration outageMax;
+
     /**
      * Creates a client without connecting.
      *
@@ -41,10 +44,21 @@ public final class RestClient {
      * @param warnings receives the warning of each response that has one
      */
     public RestClient(Target target, Duration timeout, StopRequest stop, Consumer<String> warnings) {
+        this(target, new HttpTransport(target, timeout), stop, warnings, Duration.ZERO);
+    }
+
+    private RestClient(
+            Target target, HttpTransport http, StopRequest stop, Consumer<String> warnings, Duration outageMax) {
         this.target = target;
-        this.http = new HttpTransport(target, timeout);
+        this.http = http;
         this.stop = stop;
         this.warnings = warnings;
+        this.outageMax = outageMax;
+    }
+
+    /** Returns a client whose GET requests wait for an unavailable node, and then throw {@link UnavailableException}. */
+    public RestClient waitingThroughOutages(Duration atMost) {
+        return new RestClient(target, http, stop, warnings, atMost);
     }
 
     public Target target() {
@@ -69,9 +83,7 @@ public final class RestClient {
     public Optional<Json> findAtLeader(Route route) {
         for (int retries = 0; ; retries++) {
             Response response = execute("GET", route, null, JSON);
-            boolean lacksLeader = response.status() == HttpStatus.SC_SERVICE_UNAVAILABLE
-                    || response.status() == HttpStatus.SC_GATEWAY_TIMEOUT;
-            if (!lacksLeader || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
+            if (!isUnavailable(response) || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
                 return found(response);
             }
         }
@@ -148,13 +160,53 @@ public final class RestClient {
             stop.setOutcomeIfStopped("the node may have applied the change");
         }
         for (int retries = 0; ; retries++) {
-            Response response = http.send(method, route, body == null ? "" : body.toString(), headers);
+            Response response = isRead && !outageMax.isZero()
+                    ? getThroughOutage(route, headers)
+                    : http.send(method, route, body == null ? "" : body.toString(), headers);
             boolean isBusy =
                     (isRead && response.status() == HttpStatus.SC_TOO_MANY_REQUESTS) || isSafeToRepeat(response);
             if (!isBusy || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
                 return response;
             }
         }
+    }
+
+    private Response getThroughOutage(Route route, Map<String, String> headers) {
+        long firstFailureNanos = 0;
+        for (boolean isRetry = false; ; isRetry = true) {
+            try {
+                return requireServing(http.send("GET", route, "", headers));
+            } catch (UnavailableException e) {
+                if (!isRetry) {
+                    firstFailureNanos = System.nanoTime();
+                    warn("the node is unavailable; waiting up to %d s for it".formatted(outageMax.toSeconds()));
+                } else if (System.nanoTime() - firstFailureNanos > outageMax.toNanos()) {
+                    throw e;
+                }
+            }
+            if (stop.awaitRequest(BUSY_PAUSE)) {
+                stop.check();
+            }
+        }
+    }
+
+    /** While a node starts, Payara answers with error pages of its own, such as a 404 without a problem document. */
+    private Response requireServing(Response response) {
+        if (response.status() < HttpStatus.SC_BAD_REQUEST) {
+            return response;
+        }
+        Json problem = Json.parse(response.body())
+                .filter(body -> body.has("detail"))
+                .orElseThrow(() -> new UnavailableException(unexpectedResponse(response)));
+        if (isUnavailable(response) && !isSafeToRepeat(response)) {
+            throw new UnavailableException(errorMessage(problem));
+        }
+        return response;
+    }
+
+    private static boolean isUnavailable(Response response) {
+        return response.status() == HttpStatus.SC_SERVICE_UNAVAILABLE
+                || response.status() == HttpStatus.SC_GATEWAY_TIMEOUT;
     }
 
     /** Returns whether the node could not read from its object store, or was too far behind to decide. */

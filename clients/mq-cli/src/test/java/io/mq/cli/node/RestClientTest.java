@@ -2,11 +2,13 @@ package io.mq.cli.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.mq.cli.TestShell;
 import io.mq.cli.WithRecordingNode;
+import io.mq.cli.shell.StopRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -16,7 +18,9 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -85,6 +89,50 @@ class RestClientTest extends WithRecordingNode {
         mq.run("message search orders").ok();
 
         assertThat(requests.get(1)).isEqualTo(requests.get(0));
+    }
+
+    private RestClient waitingClient(Duration outageMax, StopRequest stop) {
+        Target target = new Target(URI.create(url), Optional.empty(), Optional.empty(), Optional.empty());
+        return new RestClient(target, Duration.ofMinutes(1), stop, warning -> {}).waitingThroughOutages(outageMax);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"503 | {\"detail\": \"this node is shutting down\"}", "404 | <html>Not Found</html>"})
+    void waitingClientOutlastsRestart(int outageStatus, String outageBody) {
+        status = outageStatus;
+        responder = request -> {
+            status = 200;
+            return requests.size() == 1 ? outageBody : "{\"group\": \"g\"}";
+        };
+
+        assertThat(waitingClient(Duration.ofMinutes(1), new StopRequest()).find(Route.of("groups", "g")))
+                .map(group -> group.text("group"))
+                .contains("g");
+    }
+
+    @Test
+    void waitingClientDoesNotRepeatRefusal() {
+        status = 404;
+        responder = request -> "{\"detail\": \"no such group\"}";
+
+        assertThat(waitingClient(Duration.ofMinutes(1), new StopRequest()).find(Route.of("groups", "g")))
+                .isEmpty();
+        assertThat(requests).hasSize(1);
+    }
+
+    @Test
+    void waitingClientGivesUpAtItsLimitOrWhenStopped() {
+        stopNode();
+        StopRequest stop = new StopRequest();
+
+        assertThatThrownBy(() -> waitingClient(Duration.ofMillis(1), stop).get(Route.of("groups")))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining("is unreachable");
+        stop.request();
+        assertThatThrownBy(() -> waitingClient(Duration.ofDays(1), stop).get(Route.of("groups")))
+                .hasMessage("stopped");
     }
 
     @Test
