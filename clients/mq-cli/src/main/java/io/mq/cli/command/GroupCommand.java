@@ -455,7 +455,11 @@ public record GroupCommand(CliInvocation call) {
     void skip(@Mixin QueueOptions queue, @Mixin SelectedMessages named) {
         Route route = queue.route(call).below("skip");
         call.confirm("Skip %s of group '%s'".formatted(Units.count(named.count(), "message"), queue.group()));
-        report(call.rest().send("POST", route, named.toJson()), "Skipped", named, "leased, settled or not reached yet");
+        report(
+                call.rest().send("POST", route, named.toJson()),
+                "Skipped",
+                named,
+                "leased, settled, not reached yet or inside a damaged range");
     }
 
     /**
