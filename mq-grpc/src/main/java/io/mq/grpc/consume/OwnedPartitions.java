@@ -93,7 +93,7 @@ final class OwnedPartitions {
 
     /**
      * @throws BrokerException if the consumer does not own the partition in the commit's generation, or commits an
-     *     offset beyond the messages sent to it
+     *     offset beyond the messages sent to it on this or its previous stream
      */
     void requireSent(ConsumeCommit commit) {
         Owned partition = owned.get(new OwnedKey(commit.getTopic(), commit.getPartition()));
@@ -103,7 +103,7 @@ final class OwnedPartitions {
                     "partition %d of topic '%s' is not assigned to this consumer in generation %d; commit only currently assigned partitions"
                             .formatted(commit.getPartition(), commit.getTopic(), commit.getGeneration()));
         }
-        if (commit.getOffset() > partition.sent) {
+        if (commit.getOffset() > partition.sent && !commit.getReceivedEarlier()) {
             throw BrokerException.of(
                     Reason.INVALID_FIELD,
                     "commit.offset: expected at most %d, the end of the messages sent to this consumer, found %d"

@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -84,6 +85,34 @@ class JavaClientIT {
             }
 
             assertStoredInOrder(sent, 10);
+        }
+    }
+
+    /** The new stream starts at the committed offset, and the small credit keeps it from catching up. */
+    @Test
+    void commitCoversMessagesFromBeforeAReconnect() throws IOException {
+        try (Producer producer = client.producer(topic)) {
+            for (int i = 0; i < 50; i++) {
+                assertStoredInOrder(send(producer, i, i + 1), i);
+            }
+        }
+        try (TcpProxy proxy = new TcpProxy(server.grpcAddress());
+                MqClient distant = MqClient.forTarget(proxy.address()).build();
+                Consumer consumer = distant.consumer(ConsumerConfig.group(group, topic)
+                        .start(StartFrom.earliest())
+                        .manualCommit()
+                        .credit(1 << 20, 5)
+                        .build())) {
+            assertThat(read(consumer, 50)).isEqualTo(texts(0, 50));
+            proxy.set(TcpProxy.Mode.DOWN);
+            proxy.set(TcpProxy.Mode.UP);
+
+            consumer.commitSync();
+
+            assertStoredInOrder(send(client.producer(topic), 50, 51), 50);
+            assertThatThrownBy(() -> consumer.commitSync(Map.of(new TopicPartition(topic, 0), 51L)))
+                    .hasMessageContaining("the end of the messages sent to this consumer");
+            assertThat(read(consumer, 1)).isEqualTo(texts(50, 51));
         }
     }
 

@@ -109,8 +109,17 @@ public final class Committer {
                     .setPartition(commit.partition.partition())
                     .setOffset(commit.offset)
                     .setGeneration(commit.generation)
+                    .setReceivedEarlier(isAheadOfStream(commit))
                     .build());
         }
+    }
+
+    /** Returns whether the application got the commit's messages before a reconnect, and they are still being resent. */
+    private boolean isAheadOfStream(Pending commit) {
+        return lock.get(() -> assignments
+                .find(commit.partition)
+                .filter(partition -> commit.offset > partition.expected && commit.offset <= partition.position)
+                .isPresent());
     }
 
     /** Commits the offsets that the application has processed since the last commit. */
