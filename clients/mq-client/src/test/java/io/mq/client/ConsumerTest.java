@@ -255,6 +255,41 @@ class ConsumerTest {
         assertThat(poll(consumer, 2)).isEqualTo(numbered(10, 12));
     }
 
+    /** Returns a commit that starts when the consumer's new stream is ready, but has no partitions yet. */
+    private CompletableFuture<Void> commitBeforeAssignment(MqClient owner) {
+        groups.heartbeatInterval = Duration.ofMinutes(1);
+        store(0, 0, 10);
+        Consumer consumer = owner.consumer(config().manualCommit().build());
+        poll(consumer, 10);
+        groups.setDelaysAssignments(true);
+        groups.breakStreams();
+        await().until(() -> groups.joins() > 1);
+        assertThat(consumer.poll(SHORT)).isEmpty();
+        CompletableFuture<Void> commit = consumer.commitAsync();
+        assertThat(consumer.poll(SHORT)).isEmpty();
+        return commit;
+    }
+
+    @Test
+    void commitDuringAReconnectWaitsForTheAssignment() {
+        try (MqClient patient = patientClient()) {
+            CompletableFuture<Void> commit = commitBeforeAssignment(patient);
+
+            groups.setDelaysAssignments(false);
+
+            assertThat(commit).succeedsWithin(TIMEOUT);
+            assertThat(groups.committed(0)).isEqualTo(10);
+        }
+    }
+
+    @Test
+    void commitDuringAReconnectIsRefusedIfNoAssignmentComes() {
+        assertThat(commitBeforeAssignment(client))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("COMMIT_FENCED");
+    }
+
     @Test
     void reconnectsWhenHeartbeatsStop() {
         try (MqClient impatient = MqClient.forTarget(broker.address())

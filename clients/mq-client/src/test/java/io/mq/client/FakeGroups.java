@@ -46,6 +46,7 @@ final class FakeGroups {
     private int joins;
     private int damageNext;
     private boolean losesNextCommitAnswer;
+    private boolean delaysAssignments;
 
     FakeGroups(FakeBroker broker) {
         this.broker = broker;
@@ -59,7 +60,17 @@ final class FakeGroups {
     private void heartbeat() {
         synchronized (broker) {
             readers.forEach(FakeConsumeStream::heartbeat);
-            members.forEach(FakeConsumeStream::heartbeat);
+            if (!delaysAssignments) {
+                members.forEach(FakeConsumeStream::heartbeat);
+            }
+        }
+    }
+
+    /** While set, a member that joins gets nothing after {@code ready}. */
+    void setDelaysAssignments(boolean delays) {
+        synchronized (broker) {
+            delaysAssignments = delays;
+            rebalance();
         }
     }
 
@@ -111,7 +122,7 @@ final class FakeGroups {
     }
 
     private void rebalance() {
-        if (members.isEmpty()) {
+        if (members.isEmpty() || delaysAssignments) {
             return;
         }
         List<TopicPartition> partitions = partitions(members.get(0));

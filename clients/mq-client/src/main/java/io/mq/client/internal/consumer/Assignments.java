@@ -280,6 +280,10 @@ public final class Assignments {
         return assigned.get(partition.partition) == partition || suspended.get(partition.partition) == partition;
     }
 
+    boolean isSuspended(TopicPartition name) {
+        return lock.get(() -> suspended.containsKey(name));
+    }
+
     /** Returns the partition's assignment, unless it is suspended or revoked. */
     Optional<AssignedPartition> findActive(TopicPartition name) {
         return lock.get(() -> Optional.ofNullable(assigned.get(name)).filter(partition -> !partition.revoked));

@@ -90,7 +90,13 @@ public final class Committer {
         Pending commit = new Pending(partition.partition, partition.generation, offset, outcome);
         lock.run(() -> partition.commitRequested = Math.max(partition.commitRequested, offset));
         commits.add(commit);
-        send(commit);
+        if (streams.of(commit.partition) != null && assignments.isSuspended(commit.partition)) {
+            // A new stream fences the old generation. It usually assigns the partition again at once, which sends the
+            // commit. If another member has the partition, the refusal must still arrive before the deadline.
+            sendLater(commit, connection.deadline().dividedBy(4));
+        } else {
+            send(commit);
+        }
         ClientLoop.Timer timeout = connection.loop().after(connection.deadline(), () -> {
             if (commits.remove(commit)) {
                 fail(commit, Errors.commitUnconfirmed(connection.deadline()));
@@ -157,7 +163,11 @@ public final class Committer {
         }
         commit.sentOn = null;
         commits.add(commit);
-        ClientLoop.Timer unused = connection.loop().after(RETRY_DELAY, () -> {
+        sendLater(commit, RETRY_DELAY);
+    }
+
+    private void sendLater(Pending commit, Duration delay) {
+        ClientLoop.Timer unused = connection.loop().after(delay, () -> {
             if (commits.isUnsent(commit)) {
                 send(commit);
             }
