@@ -84,6 +84,9 @@ class StockServersIT {
     /** How often mq is redeployed on each server. */
     private static final int REDEPLOYMENTS = Integer.getInteger("mq.system.redeployments", 1);
 
+    /** The servers' HTTP thread pools have up to 200 threads. */
+    private static final int MORE_THAN_THE_POOL = 210;
+
     private static final Optional<Path> JAVA_21 = Jdks.find(21, Integer.MAX_VALUE);
 
     /** The shared state that mq must not change, as names of {@link Neighbour}'s reports. */
@@ -308,10 +311,9 @@ class StockServersIT {
     @FieldSource("NODES")
     void stalledUploadsLeaveTheServersThreadPoolFree(StockNode node) throws IOException {
         assumeAvailable(node);
-        int moreThanThePool = 210;
         List<Socket> stalled = new ArrayList<>();
         try {
-            for (int i = 0; i < moreThanThePool; i++) {
+            for (int i = 0; i < MORE_THAN_THE_POOL; i++) {
                 stalled.add(node.sendRaw(
                         "POST " + CONTEXT_ROOT + "/api/v1/topics HTTP/1.1\r\nHost: mq\r\nContent-Length: 9\r\n\r\n{"));
             }
@@ -456,8 +458,19 @@ class StockServersIT {
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> {
                     assertThat(node.report("threads")).isEmpty();
+                    useEveryHttpThread(node);
                     // Caches in the JDK and in Payara can retain one deployment, however many there were.
                     assertThat(node.report("class-loaders")).hasSizeLessThanOrEqualTo(1);
                 });
+    }
+
+    /**
+     * Each HTTP thread keeps its last request in Grizzly's {@code CometContext}, and with it the exception that closed the
+     * connection, whose stack trace can hold mq's classes. Idle threads take requests in turn.
+     */
+    private static void useEveryHttpThread(StockNode node) {
+        for (int i = 0; i < MORE_THAN_THE_POOL; i++) {
+            assertThat(node.report("properties")).isNotEmpty();
+        }
     }
 }
