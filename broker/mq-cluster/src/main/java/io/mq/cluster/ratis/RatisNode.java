@@ -1,6 +1,7 @@
 package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratis.ReplicaStateMachine.ReplicaContext;
+import io.mq.cluster.ratisfixes.PatchedRpc;
 import io.mq.cluster.ratisfixes.PeerAddresses;
 import io.mq.cluster.ratisfixes.RatisGlobals;
 import io.mq.cluster.ratisfixes.RollbackCheck;
@@ -395,5 +396,6 @@ public final class RatisNode implements Closeable {
 
     private static void close(RaftServer server) throws IOException {
         Deadlines.run("closing the Raft server", CLOSE_TIMEOUT, server::close);
+        PatchedRpc.releaseTls(server);
     }
 }

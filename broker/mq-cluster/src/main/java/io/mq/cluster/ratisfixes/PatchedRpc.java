@@ -1,9 +1,13 @@
 package io.mq.cluster.ratisfixes;
 
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.rpc.SupportedRpcType;
@@ -11,6 +15,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 
 /**
  * Ratis's gRPC transport, with {@link GuardedServer} for incoming requests and {@link RetryingAppender} for replication.
@@ -27,13 +33,35 @@ public final class PatchedRpc implements RpcType {
         return new Factory(parameters);
     }
 
+    /**
+     * Frees the native TLS contexts of a closed server. Ratis leaves that to their finalizers, which never run while a
+     * static field, such as the cache of its {@code BatchLogger}, refers to the server. The contexts' JNI references
+     * would then keep the class loader, and with it that field, forever.
+     */
+    public static void releaseTls(RaftServer closed) {
+        Factory factory = (Factory) closed.getFactory();
+        if (!factory.isReleased.getAndSet(true)) {
+            ReferenceCountUtil.release(factory.serverTls);
+            ReferenceCountUtil.release(factory.clientTls);
+        }
+    }
+
     private static final class Factory extends GrpcFactory {
 
         private final Optional<RollbackGuard> rollbacks;
+        private final GrpcServices.Customizer customizer;
+        private final AtomicBoolean isReleased = new AtomicBoolean();
+
+        // Both are null without TLS.
+        private final SslContext serverTls;
+        private final SslContext clientTls;
 
         Factory(Parameters parameters) {
             super(parameters);
             this.rollbacks = RollbackGuard.find(parameters);
+            this.customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+            this.serverTls = GrpcUtil.buildSslContextForServer(GrpcConfigKeys.TLS.conf(parameters));
+            this.clientTls = GrpcUtil.buildSslContextForClient(GrpcConfigKeys.TLS.conf(parameters));
         }
 
         @Override
@@ -45,8 +73,20 @@ public final class PatchedRpc implements RpcType {
         public GrpcServices newRaftServerRpc(RaftServer server) {
             RaftServer guarded = GuardedServer.of(server);
             return rollbacks
-                    .map(guard -> guard.outgoing(super.newRaftServerRpc(guard.incoming(guarded))))
-                    .orElseGet(() -> super.newRaftServerRpc(guarded));
+                    .map(guard -> guard.outgoing(services(guard.incoming(guarded))))
+                    .orElseGet(() -> services(guarded));
+        }
+
+        /** Replaces Ratis' method, which keeps its TLS contexts private. */
+        private GrpcServices services(RaftServer server) {
+            return GrpcServicesImpl.newBuilder()
+                    .setServer(server)
+                    .setCustomizer(customizer)
+                    .setAdminSslContext(serverTls)
+                    .setClientSslContext(serverTls)
+                    .setServerSslContextForServer(serverTls)
+                    .setServerSslContextForClient(clientTls)
+                    .build();
         }
 
         @Override

@@ -22,7 +22,9 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.rpc.SupportedRpcType;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -112,6 +114,20 @@ class LogTlsTest {
             assertThat(group.leader().journal().submit(command("still shared"))).succeedsWithin(SOON);
             group.awaitAgreement("still shared");
         }
+    }
+
+    /** Otherwise an application server could not unload mq's classes. */
+    @Test
+    void closingReleasesNativeTlsContexts() throws Exception {
+        RaftServer server;
+        try (ReplicaGroup group = ReplicaGroup.start(directory, ours)) {
+            server = group.leader().node().server();
+        }
+
+        assertThat(server.getFactory())
+                .extracting("serverTls", "clientTls")
+                .allSatisfy(context ->
+                        assertThat(ReferenceCountUtil.refCnt(context)).isZero());
     }
 
     @ParameterizedTest
