@@ -138,6 +138,7 @@ final class Disasters {
         world.isLossPrinted |=
                 Pattern.compile("Lost\n  (?!Nothing)").matcher(report).find();
         world.hasLostState |= isStateLost;
+        world.isGapPrinted |= isStateLost && report.contains("Move its log groups");
         Set<ModelMessage> reported = lostIn(report);
         REUSED_OFFSETS
                 .matcher(report)
@@ -151,6 +152,10 @@ final class Disasters {
                     .find();
             if (hasCopies) {
                 topic.messages().forEach(ModelMessage::mayBeCopiedFromJournal);
+                // With such a retry, the journal's batches no longer fit their gap, and are appended behind it.
+                world.hasLoss |= isStateLost
+                        && report.contains("Reading " + topic + "/")
+                        && topic.messages().anyMatch(ModelMessage::mayBeCompactedRetry);
             }
             if (isStateLost) {
                 topic.lostState(hasCopies);

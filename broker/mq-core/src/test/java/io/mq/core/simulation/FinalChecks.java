@@ -188,7 +188,7 @@ record FinalChecks(
         List<ModelMessage> owed = group.owed();
         for (int before = Integer.MAX_VALUE; !owed.isEmpty() && owed.size() < before; owed = group.owed()) {
             before = owed.size();
-            if (mayHaveLoss()) {
+            if (mayHaveLoss() || world.isGapPrinted) {
                 seekPastGaps(group, owed);
             }
             readers.consume(group, Integer.MAX_VALUE, 500);

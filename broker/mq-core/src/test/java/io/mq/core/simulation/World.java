@@ -41,6 +41,8 @@ final class World {
 
     /** Whether a restore or recovery has printed a loss. */
     boolean isLossPrinted;
+    /** Whether a recovery has printed a gap. Without a checkpoint, that may be one among messages that were deleted. */
+    boolean isGapPrinted;
     /** Whether a recovery has returned to an older state, and so may repeat work. */
     boolean hasLostState;
 

@@ -44,11 +44,13 @@ public record ModelCompaction(ModelTopic topic) {
         for (List<ModelMessage> history : histories()) {
             for (ModelMessage message : history) {
                 long age = topic.clock.millis() - message.clockMillisMin + CLOCK_SLACK_MILLIS;
+                message.hasPassedLag |= age >= rules.lagMillisMin();
+                message.mayBePurged |=
+                        message.hasPassedLag && message.content.isTombstone() && age >= rules.tombstoneMillis();
+                message.mayBeCompacted |= message.mayBePurged;
                 if (age >= rules.lagMillisMin()) {
-                    message.mayBePurged |= message.content.isTombstone() && age >= rules.tombstoneMillis();
-                    message.mayBeCompacted = message.mayBeCompacted
-                            || message.mayBePurged
-                            || history.stream().anyMatch(other -> mayFollow(other, message));
+                    message.mayBeCompacted =
+                            message.mayBeCompacted || history.stream().anyMatch(other -> mayFollow(other, message));
                 }
             }
         }

@@ -72,6 +72,9 @@ public final class ModelMessage {
     boolean mayBeCompacted;
     boolean mayBeInAcceptedGap;
 
+    /** The message has once been older than the minimum compaction lag. A later, longer lag does not protect it again. */
+    boolean hasPassedLag;
+
     /** The message is a tombstone that compaction may have removed without a later message of its key. */
     boolean mayBePurged;
 
@@ -152,6 +155,11 @@ public final class ModelMessage {
         if (sends > 1) {
             appendMillis = OptionalLong.empty();
         }
+    }
+
+    /** Returns whether the journal may have a retry whose original is compacted. Recovery takes it for a new batch. */
+    public boolean mayBeCompactedRetry() {
+        return sends > 1 && mayBeCompacted;
     }
 
     /** Returns whether a queue must deliver this message before another, because of their key. */
