@@ -1,6 +1,7 @@
 package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratis.ReplicaStateMachine.ReplicaContext;
+import io.mq.cluster.ratisfixes.FailedApplyThreads;
 import io.mq.cluster.ratisfixes.PatchedRpc;
 import io.mq.cluster.ratisfixes.PeerAddresses;
 import io.mq.cluster.ratisfixes.RatisGlobals;
@@ -395,7 +396,8 @@ public final class RatisNode implements Closeable {
     }
 
     private static void close(RaftServer server) throws IOException {
-        Deadlines.run("closing the Raft server", CLOSE_TIMEOUT, server::close);
+        Deadlines.run(
+                "closing the Raft server", CLOSE_TIMEOUT, () -> FailedApplyThreads.stopDuring(server, server::close));
         PatchedRpc.releaseTls(server);
     }
 }

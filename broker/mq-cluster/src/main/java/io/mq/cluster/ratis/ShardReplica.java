@@ -1,5 +1,6 @@
 package io.mq.cluster.ratis;
 
+import io.mq.cluster.ratisfixes.FailedApplyThreads;
 import io.mq.core.error.Deadlines;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
@@ -180,8 +181,9 @@ public final class ShardReplica {
             Deadlines.run("reopening the Raft log of shard " + shard, REOPEN_TIMEOUT, () -> {
                 log.stateMachine().snapshotRequests().awaitIdle();
                 if (hasDivision()) {
-                    require(server.groupManagement(GroupManagementRequest.newRemove(
-                            node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
+                    GroupManagementRequest remove = GroupManagementRequest.newRemove(
+                            node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false);
+                    FailedApplyThreads.stopDuring(server, () -> require(server.groupManagement(remove)));
                 }
                 if (isUnverified) {
                     // As after a crash, the last entries may be torn or not fsynced.
