@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.ratis.ReplicaGroup.Replica;
+import io.mq.core.error.Deadlines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -32,10 +32,7 @@ class FailedApplyTest {
         try (ReplicaGroup group = start()) {
             Replica replica = group.leader();
 
-            assertCompletesAfterAFailedWrite(replica, () -> {
-                replica.shard().reopen();
-                return null;
-            });
+            assertCompletesAfterAFailedWrite(replica, replica.shard()::reopen);
 
             await().atMost(SOON)
                     .untilAsserted(() -> assertThat(replica.machine().applied()).startsWith("first", "second"));
@@ -47,10 +44,7 @@ class FailedApplyTest {
         try (ReplicaGroup group = start()) {
             Replica replica = group.leader();
 
-            assertCompletesAfterAFailedWrite(replica, () -> {
-                replica.node().close();
-                return null;
-            });
+            assertCompletesAfterAFailedWrite(replica, replica.node()::close);
         }
     }
 
@@ -60,12 +54,15 @@ class FailedApplyTest {
     }
 
     /** Lets the apply thread find the log closed only when {@code closing} already waits for that thread. */
-    private static void assertCompletesAfterAFailedWrite(Replica leader, Callable<Void> closing) throws IOException {
+    private static void assertCompletesAfterAFailedWrite(Replica leader, Deadlines.Task closing) throws IOException {
         leader.awaitQuiet();
         RaftLog log = leader.division().getRaftLog();
         CompletableFuture<Void> mayApply = new CompletableFuture<>();
         leader.node().log(SingleReplica.SHARD).stateMachine().addCommitListener(mayApply::join);
-        FutureTask<Void> closed = new FutureTask<>(closing);
+        FutureTask<Void> closed = new FutureTask<>(() -> {
+            closing.run();
+            return null;
+        });
         try {
             for (String text : List.of("first", "second")) {
                 long committed = log.getLastCommittedIndex();
