@@ -1,6 +1,7 @@
 package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratis.AbsentReplicas.LogSize;
+import io.mq.cluster.ratisfixes.FailedApplyThreads;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.Deadlines;
 import io.mq.core.error.Failures;
@@ -291,6 +292,7 @@ final class RatisLog implements RaftLog {
             LOG.log(Level.DEBUG, "The Raft log was already closed", e);
             return;
         }
+        FailedApplyThreads.watch(node.server(), node.group(shard));
         division.close();
     }
 }

@@ -396,8 +396,10 @@ public final class RatisNode implements Closeable {
     }
 
     private static void close(RaftServer server) throws IOException {
-        Deadlines.run(
-                "closing the Raft server", CLOSE_TIMEOUT, () -> FailedApplyThreads.stopDuring(server, server::close));
+        Deadlines.run("closing the Raft server", CLOSE_TIMEOUT, () -> {
+            server.getGroupIds().forEach(group -> FailedApplyThreads.watch(server, group));
+            server.close();
+        });
         PatchedRpc.releaseTls(server);
     }
 }

@@ -181,9 +181,9 @@ public final class ShardReplica {
             Deadlines.run("reopening the Raft log of shard " + shard, REOPEN_TIMEOUT, () -> {
                 log.stateMachine().snapshotRequests().awaitIdle();
                 if (hasDivision()) {
-                    GroupManagementRequest remove = GroupManagementRequest.newRemove(
-                            node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false);
-                    FailedApplyThreads.stopDuring(server, () -> require(server.groupManagement(remove)));
+                    FailedApplyThreads.watch(server, group.getGroupId());
+                    require(server.groupManagement(GroupManagementRequest.newRemove(
+                            node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
                 }
                 if (isUnverified) {
                     // As after a crash, the last entries may be torn or not fsynced.

@@ -2,18 +2,11 @@ package io.mq.cluster.ratisfixes;
 
 import static io.mq.cluster.ratisfixes.RatisGlobals.read;
 
-import io.mq.core.error.Deadlines;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.util.Daemon;
 import org.apache.ratis.util.MemoizedSupplier;
 
@@ -22,7 +15,7 @@ import org.apache.ratis.util.MemoizedSupplier;
  * committed entries, and the failed thread spins until it is stopped, so neither would ever end.
  *
  * <p>For example, a full disk makes Ratis close the log when entry 10 is committed and entry 8 is being applied. If mq
- * begins to reopen the log then, the thread fails to read entry 9.
+ * begins to close the division then, the thread fails to read entry 9.
  */
 public final class FailedApplyThreads {
 
@@ -30,54 +23,53 @@ public final class FailedApplyThreads {
 
     private FailedApplyThreads() {}
 
-    /** Runs a task that closes some of the server's divisions, and stops the failed threads that it would wait for. */
-    public static void stopDuring(RaftServer server, Deadlines.Task closing) throws IOException {
-        List<Division> divisions = divisionsOf(server);
-        Runnable check = () -> divisions.forEach(FailedApplyThreads::stopIfFailed);
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task ->
-                Daemon.newBuilder().setName("mq-apply-check").setRunnable(task).build());
+    /**
+     * Watches a division's apply thread, if it has one. Call this before closing the division. The watching thread ends
+     * with the apply thread, which may be after the close returns, because Ratis does not wait for a division that is
+     * already closing.
+     */
+    public static void watch(RaftServer server, RaftGroupId group) {
         try {
-            var unused = timer.scheduleWithFixedDelay(check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-            closing.run();
-        } finally {
-            timer.shutdown();
-        }
-        // The task does not wait for a division that Ratis had already begun to close.
-        check.run();
-    }
-
-    private static List<Division> divisionsOf(RaftServer server) {
-        List<Division> divisions = new ArrayList<>();
-        for (RaftGroupId group : server.getGroupIds()) {
-            try {
-                divisions.add(server.getDivision(group));
-            } catch (IOException | RuntimeException e) {
-                // The log could not be opened, so it has no apply thread.
+            Object state = field(server.getDivision(group), "state");
+            MemoizedSupplier<?> updater = (MemoizedSupplier<?>) field(state, "stateMachineUpdater");
+            if (updater.isInitialized() && field(updater.get(), "updater") instanceof Thread apply && apply.isAlive()) {
+                Daemon.newBuilder()
+                        .setName("mq-apply-check")
+                        .setRunnable(() -> stopOnFailure(updater.get(), apply))
+                        .build()
+                        .start();
             }
-        }
-        return divisions;
-    }
-
-    private static void stopIfFailed(Division division) {
-        try {
-            MemoizedSupplier<?> memoized = (MemoizedSupplier<?>) field(field(division, "state"), "stateMachineUpdater");
-            if (!memoized.isInitialized()) {
-                return;
-            }
-            Object updater = memoized.get();
-            // Without a stop index nobody waits yet, and the thread closes the division itself.
-            boolean isAwaited = ((AtomicReference<?>) field(updater, "stopIndex")).get() != null;
-            if (isAwaited && field(updater, "state").toString().equals("EXCEPTION")) {
-                Method stop = updater.getClass().getDeclaredMethod("stop");
-                stop.setAccessible(true);
-                stop.invoke(updater);
-            }
+        } catch (IOException | RuntimeException e) {
+            // The log is not open, so it has no apply thread.
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis has another apply thread", e);
+            throw unknownVersion(e);
+        }
+    }
+
+    private static void stopOnFailure(Object updater, Thread apply) {
+        try {
+            while (apply.isAlive()) {
+                // Without a stop index nobody waits yet, and the thread closes the division itself.
+                boolean isAwaited = ((AtomicReference<?>) field(updater, "stopIndex")).get() != null;
+                if (isAwaited && field(updater, "state").toString().equals("EXCEPTION")) {
+                    Method stop = updater.getClass().getDeclaredMethod("stop");
+                    stop.setAccessible(true);
+                    stop.invoke(updater);
+                }
+                apply.join(CHECK_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ReflectiveOperationException e) {
+            throw unknownVersion(e);
         }
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {
         return read(owner.getClass(), name, owner);
+    }
+
+    private static IllegalStateException unknownVersion(ReflectiveOperationException e) {
+        return new IllegalStateException("this version of Ratis has another apply thread", e);
     }
 }

@@ -48,13 +48,38 @@ class FailedApplyTest {
         }
     }
 
+    /** A node whose disk is full suspends the log at once, and reopens it only later. */
+    @Test
+    void logIsSuspended() throws IOException {
+        try (ReplicaGroup group = start()) {
+            Replica replica = group.leader();
+
+            assertCompletesAfterAFailedWrite(replica, replica.shard()::suspend);
+        }
+    }
+
+    /** Suspending does not wait for a division that is already closing, so the apply thread fails afterwards. */
+    @Test
+    void closeThatRatisBeganEndsOnceTheLogIsSuspended() throws IOException {
+        try (ReplicaGroup group = start()) {
+            Replica replica = group.leader();
+
+            assertCompletesAfterAFailedWrite(replica, replica.division()::close, replica.shard()::suspend);
+        }
+    }
+
     /** With forwarding, the apply thread calls the commit listeners. */
     private ReplicaGroup start() throws IOException {
         return ReplicaGroup.startForwarding(directory, ReplicaGroup.CONFIG, ReplicaGroup.ELECTION_TIMEOUT);
     }
 
-    /** Lets the apply thread find the log closed only when {@code closing} already waits for that thread. */
     private static void assertCompletesAfterAFailedWrite(Replica leader, Deadlines.Task closing) throws IOException {
+        assertCompletesAfterAFailedWrite(leader, closing, () -> {});
+    }
+
+    /** Lets the apply thread find the log closed only when {@code closing} already waits for that thread. */
+    private static void assertCompletesAfterAFailedWrite(
+            Replica leader, Deadlines.Task closing, Deadlines.Task whileClosing) throws IOException {
         leader.awaitQuiet();
         RaftLog log = leader.division().getRaftLog();
         CompletableFuture<Void> mayApply = new CompletableFuture<>();
@@ -75,6 +100,7 @@ class FailedApplyTest {
 
             new Thread(closed).start();
             await().atMost(SOON).until(FailedApplyTest::isApplyThreadAwaited);
+            whileClosing.run();
         } finally {
             mayApply.complete(null);
         }
