@@ -1,6 +1,7 @@
 package io.mq.system.containers;
 
 import io.mq.system.Archives;
+import io.mq.testkit.cluster.Programs;
 import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
@@ -119,6 +120,15 @@ public abstract class StockServer implements AutoCloseable {
                 .failFast(
                         "the server has exited; see " + log(),
                         () -> !process.orElseThrow().isAlive());
+    }
+
+    /** Writes a heap dump beside the log, and returns its path. */
+    Path dumpHeap() throws IOException {
+        Path dump = log().resolveSibling(directory.getFileName() + ".hprof");
+        Files.deleteIfExists(dump);
+        String pid = Long.toString(process.orElseThrow().pid());
+        Programs.run(List.of(jdk.resolve("bin/jcmd").toString(), pid, "GC.heap_dump", dump.toString()));
+        return dump;
     }
 
     Path log() {

@@ -48,6 +48,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jboss.arquillian.container.test.api.Deployer;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.container.test.api.RunAsClient;
@@ -452,16 +453,23 @@ class StockServersIT {
         for (int port : node.ports()) {
             new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
         }
-        node.server()
-                .await()
-                .atMost(Duration.ofMinutes(2))
-                .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(() -> {
-                    assertThat(node.report("threads")).isEmpty();
-                    useEveryHttpThread(node);
-                    // Caches in the JDK and in Payara can retain one deployment, however many there were.
-                    assertThat(node.report("class-loaders")).hasSizeLessThanOrEqualTo(1);
-                });
+        try {
+            node.server()
+                    .await()
+                    .atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .untilAsserted(() -> assertIsUnloaded(node));
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(
+                    "%s shows what refers to mq".formatted(node.server().dumpHeap()), e);
+        }
+    }
+
+    private static void assertIsUnloaded(StockNode node) {
+        assertThat(node.report("threads")).isEmpty();
+        useEveryHttpThread(node);
+        // Caches in the JDK and in Payara can retain one deployment, however many there were.
+        assertThat(node.report("class-loaders")).hasSizeLessThanOrEqualTo(1);
     }
 
     /**
