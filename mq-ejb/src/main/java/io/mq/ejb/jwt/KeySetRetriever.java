@@ -2,7 +2,7 @@ package io.mq.ejb.jwt;
 
 import com.nimbusds.jose.util.Resource;
 import com.nimbusds.jose.util.ResourceRetriever;
-import io.mq.core.error.Deployment;
+import io.mq.core.error.ClosableHttpClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,8 +34,8 @@ final class KeySetRetriever implements ResourceRetriever {
      * Uses HTTP/1.1, where cancelling a request closes the connection. A dead HTTP/2 connection would be reused for
      * every later request.
      */
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final ClosableHttpClient http =
+            new ClosableHttpClient(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1));
 
     private final Duration timeout;
 
@@ -44,7 +44,7 @@ final class KeySetRetriever implements ResourceRetriever {
     }
 
     void close() {
-        Deployment.stop(http);
+        http.close();
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.config.SocketAddresses;
 import io.mq.core.error.BrokerException;
-import io.mq.core.error.Deployment;
+import io.mq.core.error.ClosableHttpClient;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.auth.ForwardedCaller;
@@ -98,10 +98,10 @@ public final class HttpForwarder {
     private final ForwardingCounters metrics;
     private final Optional<NodeDialing> dialing;
     private final Executor executor;
-    private final HttpClient client;
+    private final ClosableHttpClient client;
 
     /** Calls leaders on stock servers, whose certificates the JVM's trust store verifies. */
-    private final HttpClient stockClient;
+    private final ClosableHttpClient stockClient;
 
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
@@ -175,18 +175,19 @@ public final class HttpForwarder {
     }
 
     void close() {
-        Deployment.stop(client);
-        Deployment.stop(stockClient);
+        client.close();
+        stockClient.close();
     }
 
-    private static HttpClient client(Optional<NodeDialing> dialing, Duration connectTimeout, Executor executor) {
+    private static ClosableHttpClient client(
+            Optional<NodeDialing> dialing, Duration connectTimeout, Executor executor) {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(Version.HTTP_1_1)
                 .followRedirects(Redirect.NEVER)
                 .connectTimeout(connectTimeout)
                 .executor(executor);
         dialing.ifPresent(node -> builder.sslContext(node.context()).sslParameters(node.parameters()));
-        return builder.build();
+        return new ClosableHttpClient(builder);
     }
 
     /**

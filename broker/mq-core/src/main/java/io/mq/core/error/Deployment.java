@@ -1,6 +1,5 @@
 package io.mq.core.error;
 
-import java.net.http.HttpClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
@@ -17,22 +16,6 @@ public final class Deployment {
     /** Returns true if a library's class comes from mq's archive, and false if the server shares its own copy. */
     public static boolean contains(Class<?> library) {
         return library.getClassLoader() == Deployment.class.getClassLoader();
-    }
-
-    /**
-     * Closes an HTTP client's connections and ends its thread. The JDK does so once the client is unreachable, but the
-     * client's own thread can keep it reachable through this application's classes.
-     */
-    public static void stop(HttpClient client) {
-        try {
-            HttpClient.class.getMethod("shutdownNow").invoke(client);
-        } catch (ReflectiveOperationException e) {
-            // Before Java 21, only an interrupt ends the thread. The client's description ends with its number.
-            String name = client.toString().replaceFirst(".*\\((\\d+)\\)", "HttpClient-$1-SelectorManager");
-            Thread.getAllStackTraces().keySet().stream()
-                    .filter(thread -> thread.getName().equals(name))
-                    .forEach(Thread::interrupt);
-        }
     }
 
     /**
