@@ -118,12 +118,12 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- The simulations run long enough for the optimizing compiler, with the server's limits on inlining. Exceptions
+    <!-- The simulations run long enough for the optimizing compiler, but not for its costly optimizations. Exceptions
          keep their messages in optimized code, so that a seed replays exactly. -->
     <profile>
       <id>slow</id>
       <properties>
-        <argLine>-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9 -XX:-OmitStackTraceInFastThrow ${test.jvm}</argLine>
+        <argLine>-XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:-DoEscapeAnalysis -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0 -XX:-OmitStackTraceInFastThrow ${test.jvm}</argLine>
       </properties>
     </profile>
   </profiles>
