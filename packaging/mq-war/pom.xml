@@ -14,6 +14,11 @@
   <name>mq-war</name>
   <description>The modules of the EAR as one WAR, for stock Payara Micro, which deploys no EARs.</description>
 
+  <properties>
+    <!-- The WAR plugin copies only newer files from the overlay, and all of those have the build's fixed timestamp. -->
+    <fresh.libraries>mq</fresh.libraries>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.mq</groupId>
