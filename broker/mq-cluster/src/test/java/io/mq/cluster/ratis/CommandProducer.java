@@ -37,6 +37,7 @@ final class CommandProducer extends Thread {
     private final CommandLedger ledger;
     private final Random random;
     private volatile boolean isStopped;
+    private volatile long busyUntilNanos = System.nanoTime();
     private int number;
 
     CommandProducer(String producer, ReplicaGroup group, CommandLedger ledger, Random random) {
@@ -53,11 +54,16 @@ final class CommandProducer extends Thread {
         join();
     }
 
+    /** Keeps commands in flight for this long. At other times the producer pauses between bursts to save CPU time. */
+    void stayBusy(long millis) {
+        busyUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
     @Override
     public void run() {
         while (!isStopped) {
             Optional<Replica> target = target();
-            if (target.isEmpty() || !submitTo(target.get())) {
+            if (target.isEmpty() || !submitTo(target.get()) || System.nanoTime() - busyUntilNanos > 0) {
                 idle();
             }
         }

@@ -32,6 +32,9 @@ final class ReplicaFaultSchedule {
     private static final int APPEND_DELAY_MILLIS_MAX = 1_000;
     private static final int PRODUCERS = 2;
 
+    /** The producers are busy for this long before and after a step, so that each fault hits commands in flight. */
+    private static final int BUSY_MILLIS = 25;
+
     /** The time allowed to elect a leader and for all replicas to catch up. */
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
 
@@ -118,10 +121,10 @@ final class ReplicaFaultSchedule {
                 awaitProgress();
                 int count = 1 + random.nextInt(STEPS_MAX);
                 for (int i = 0; i < count; i++) {
-                    sleepMillis(random.nextInt(STEP_MILLIS_MAX));
+                    awaitNextStep(producers);
                     runStep(Step.values()[random.nextInt(Step.values().length)]);
                 }
-                sleepMillis(random.nextInt(STEP_MILLIS_MAX));
+                awaitNextStep(producers);
                 repairAll();
             }
         } finally {
@@ -132,6 +135,13 @@ final class ReplicaFaultSchedule {
         awaitProgress();
         awaitAgreement();
         verify();
+    }
+
+    private void awaitNextStep(List<CommandProducer> producers) throws InterruptedException {
+        int millis = random.nextInt(STEP_MILLIS_MAX);
+        sleepMillis(millis - BUSY_MILLIS);
+        producers.forEach(producer -> producer.stayBusy(2 * BUSY_MILLIS));
+        sleepMillis(Math.min(millis, BUSY_MILLIS));
     }
 
     private static void sleepMillis(long millis) throws InterruptedException {
