@@ -107,7 +107,8 @@ class ClusterIT extends ConsumersContract {
         servers.restart(0);
         ClusterConsoleChecks.drainAndResume(servers.httpUrl(0), "n0");
         drainAndResumeByCommand(TestShell.in(home, servers.httpUrl(1)), "n1");
-        servers.kill(2);
+        // From here on, a majority needs the restarted node.
+        servers.stop(2);
         publishWithRetry(follower, "last");
         acknowledged.add("last");
         assertThat(read(follower, acknowledged.size())).containsSubsequence(acknowledged.subList(0, 21));

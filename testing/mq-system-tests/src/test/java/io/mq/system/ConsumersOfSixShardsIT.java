@@ -35,7 +35,7 @@ class ConsumersOfSixShardsIT extends QueuesContract {
 
     @Override
     Servers start(Path directory) throws IOException {
-        return Servers.cluster(directory, SHARDS);
+        return Servers.cluster(directory, SHARDS, 1);
     }
 
     private double delivered(int node) throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.client.MqClient;
 import io.mq.testkit.process.ServerOptions;
+import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /** The nodes that the tests of a class share, with a client for each. */
-final class Servers implements AutoCloseable {
+public final class Servers implements AutoCloseable {
 
     private final ClusterServers nodes;
     private final List<TestClient> clients = new ArrayList<>();
@@ -40,14 +41,19 @@ final class Servers implements AutoCloseable {
 
     /**
      * Starts three nodes. The last node is drained, so it leads no shard. The other two share the leadership evenly.
-     * Only the first node is a real server, which can be killed.
+     *
+     * @param realServers how many of the first nodes are real servers, which can be paused and killed
      */
-    static Servers cluster(Path directory, int shards) throws IOException {
+    public static Servers cluster(Path directory, int shards, int realServers) throws IOException {
         ClusterServers cluster = new ClusterServers(directory, "--cluster-shards", Integer.toString(shards));
         try {
-            cluster.launch(0);
-            cluster.launchInThisJvm(1);
-            cluster.launchInThisJvm(2);
+            for (int node = 0; node < cluster.count(); node++) {
+                if (node < realServers) {
+                    cluster.launch(node);
+                } else {
+                    cluster.launchInThisJvm(node);
+                }
+            }
             Servers servers = joined(cluster, shards);
             servers.postClusterCommand("nodes/n2/drain");
             servers.awaitBalance();
@@ -60,15 +66,15 @@ final class Servers implements AutoCloseable {
 
     /**
      * Grows a single node into a three-node cluster with one shard. The single node's data must be in the subdirectory
-     * {@code n0}. The first and the last node are real servers, which can be killed.
+     * {@code n0}. Only that node is a real server, which can be killed.
      */
     static Servers grown(Path directory) throws IOException {
         ClusterServers cluster = new ClusterServers(directory);
         try {
             cluster.launch(0);
             cluster.awaitMember(0);
-            cluster.launch(2);
             cluster.launchInThisJvm(1);
+            cluster.launchInThisJvm(2);
             return joined(cluster, 1);
         } catch (IOException | RuntimeException | AssertionError e) {
             cluster.close();
@@ -133,7 +139,7 @@ final class Servers implements AutoCloseable {
         return MqClient.forAddresses(List.of(grpcAddress(node))).build();
     }
 
-    String grpcAddress(int node) {
+    public String grpcAddress(int node) {
         return nodes.grpcAddress(node % count());
     }
 
@@ -148,7 +154,7 @@ final class Servers implements AutoCloseable {
      * waits until leadership is balanced again.
      */
     long liveHeapBytes(int node) throws IOException {
-        long bytes = nodes.process(node).liveHeapBytes();
+        long bytes = process(node).liveHeapBytes();
         if (shards > 1) {
             awaitBalance();
         }
@@ -165,8 +171,17 @@ final class Servers implements AutoCloseable {
         }
     }
 
-    void kill(int node) {
-        nodes.process(node).kill();
+    public ServerProcess process(int node) {
+        return nodes.process(node);
+    }
+
+    public void kill(int node) {
+        process(node).kill();
+    }
+
+    /** Gracefully stops a node that is not a real server. */
+    void stop(int node) throws IOException {
+        nodes.stop(node);
     }
 
     @Override

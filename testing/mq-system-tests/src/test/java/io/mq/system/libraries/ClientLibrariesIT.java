@@ -17,11 +17,9 @@ import io.mq.proto.CreateTokenRequest;
 import io.mq.proto.CreateTokenResponse;
 import io.mq.proto.DeleteTokenRequest;
 import io.mq.system.ReleaseCompatibility;
+import io.mq.system.Servers;
 import io.mq.system.StallableNode;
 import io.mq.system.released.Promises;
-import io.mq.testkit.cluster.Cluster;
-import io.mq.testkit.cluster.LoopbackNetwork;
-import io.mq.testkit.cluster.Node;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.SecuredDirectory;
@@ -35,12 +33,11 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -153,32 +150,23 @@ class ClientLibrariesIT {
 
     @Test
     void workContinuesWhenANodeFreezesAndWhenTheLeaderDies() throws Exception {
-        ServerOptions common = ServerOptions.in(directory.resolve("cluster"))
-                .with("mq.cluster.election-timeout", "2s")
-                .with("mq.cluster.shards", "3");
-        try (Cluster cluster = Cluster.launch(common, new LoopbackNetwork(), 3, Set.of())) {
-            cluster.awaitReady(Duration.ofMinutes(4));
-            // Clients start at the first address and move on to the second, which is the leader's.
-            Node leader = cluster.askLeader();
-            List<Node> nodes = new ArrayList<>(cluster.nodes());
-            nodes.sort(Comparator.comparing(each -> each.equals(leader)));
-            Collections.swap(nodes, 1, 2);
-            try (Deployment all =
-                    Deployment.of(nodes.stream().map(Node::grpcAddress).toList(), Login.NONE)) {
-                use(all, "failover");
-                // A cluster takes longer to respond, so fewer requests suffice to have some in flight.
-                Map<Trial, Traffic> traffic = startTraffic(Duration.ofMillis(100));
+        try (Servers cluster = Servers.cluster(directory.resolve("cluster"), 3, 2);
+                Deployment all = Deployment.of(
+                        IntStream.range(0, 3).mapToObj(cluster::grpcAddress).toList(), Login.NONE)) {
+            use(all, "failover");
+            // A cluster takes longer to respond, so fewer requests suffice to have some in flight.
+            Map<Trial, Traffic> traffic = startTraffic(Duration.ofMillis(100));
 
-                nodes.get(0).pause();
-                eachLibrary(trial -> traffic.get(trial).awaitProgress());
-                nodes.get(0).resume();
-                leader.kill();
+            // Clients start at the first node and move on to the second. Both lead shards.
+            cluster.process(0).pause();
+            eachLibrary(trial -> traffic.get(trial).awaitProgress());
+            cluster.process(0).resume();
+            cluster.kill(1);
 
-                eachLibrary(trial -> {
-                    traffic.get(trial).awaitProgress();
-                    traffic.get(trial).assertComplete();
-                });
-            }
+            eachLibrary(trial -> {
+                traffic.get(trial).awaitProgress();
+                traffic.get(trial).assertComplete();
+            });
         }
     }
 
