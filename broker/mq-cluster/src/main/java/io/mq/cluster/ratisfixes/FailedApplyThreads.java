@@ -4,6 +4,8 @@ import static io.mq.cluster.ratisfixes.RatisGlobals.read;
 
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -21,6 +23,9 @@ public final class FailedApplyThreads {
 
     private static final long CHECK_MILLIS = 100;
 
+    /** While an apply thread hangs, for example in a disk write, its division may be closed any number of times. */
+    private static final Set<Thread> WATCHED = ConcurrentHashMap.newKeySet();
+
     private FailedApplyThreads() {}
 
     /**
@@ -32,14 +37,18 @@ public final class FailedApplyThreads {
         try {
             Object state = field(server.getDivision(group), "state");
             MemoizedSupplier<?> updater = (MemoizedSupplier<?>) field(state, "stateMachineUpdater");
-            if (updater.isInitialized() && field(updater.get(), "updater") instanceof Thread apply && apply.isAlive()) {
+            if (!updater.isInitialized()) {
+                return;
+            }
+            Thread apply = (Thread) field(updater.get(), "updater");
+            if (apply.isAlive() && WATCHED.add(apply)) {
                 Daemon.newBuilder()
                         .setName("mq-apply-check")
                         .setRunnable(() -> stopOnFailure(updater.get(), apply))
                         .build()
                         .start();
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException e) {
             // The log is not open, so it has no apply thread.
         } catch (ReflectiveOperationException e) {
             throw unknownVersion(e);
@@ -62,6 +71,8 @@ public final class FailedApplyThreads {
             Thread.currentThread().interrupt();
         } catch (ReflectiveOperationException e) {
             throw unknownVersion(e);
+        } finally {
+            WATCHED.remove(apply);
         }
     }
 

@@ -68,6 +68,26 @@ class FailedApplyTest {
         }
     }
 
+    @Test
+    void repeatedClosesShareOneWatchingThread() throws IOException {
+        try (ReplicaGroup group = start()) {
+            Replica replica = group.leader();
+
+            assertCompletesAfterAFailedWrite(replica, replica.division()::close, () -> {
+                for (int i = 0; i < 5; i++) {
+                    replica.shard().suspend();
+                }
+                await().atMost(SOON).until(FailedApplyTest::countWatchingThreads, count -> count == 1);
+            });
+        }
+    }
+
+    private static long countWatchingThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals("mq-apply-check"))
+                .count();
+    }
+
     /** With forwarding, the apply thread calls the commit listeners. */
     private ReplicaGroup start() throws IOException {
         return ReplicaGroup.startForwarding(directory, ReplicaGroup.CONFIG, ReplicaGroup.ELECTION_TIMEOUT);
