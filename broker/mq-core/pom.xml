@@ -118,12 +118,11 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- The simulations run long enough for the optimizing compiler, but not for its costly optimizations. Exceptions
-         keep their messages in optimized code, so that a seed replays exactly. -->
+    <!-- The simulations use the optimizing compiler. Exceptions keep their messages, so that a seed replays exactly. -->
     <profile>
       <id>slow</id>
       <properties>
-        <argLine>-XX:FreqInlineSize=60 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=5 -XX:-DoEscapeAnalysis -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0 -XX:-OmitStackTraceInFastThrow ${test.jvm}</argLine>
+        <argLine>@../../.mvn/cheap-jit.options -XX:-OmitStackTraceInFastThrow ${test.jvm}</argLine>
       </properties>
     </profile>
   </profiles>
