@@ -1,6 +1,6 @@
 package io.mq.bench.calls;
 
-import io.mq.testkit.cluster.Programs;
+import io.mq.testkit.process.Programs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -6,8 +6,8 @@ import io.mq.bench.option.WholeNumber;
 import io.mq.bench.pace.FixedRate;
 import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.server.Directories;
-import io.mq.bench.server.Jcmd;
 import io.mq.bench.server.MetricsPage;
+import io.mq.testkit.process.Jcmd;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
@@ -80,7 +80,7 @@ public final class ChurnCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Optional<Path> jar = otherBuild.jar();
-        Jcmd jcmd = Jcmd.find().orElseThrow(() -> new IOException("jcmd was not found; run this with a JDK"));
+        Jcmd jcmd = Jcmd.require();
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
             Path directory = Files.createTempDirectory("mq-bench");
             cleanup.<Closeable>register(() -> () -> Directories.delete(directory));

@@ -6,7 +6,7 @@ import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.workload.Sample;
 import io.mq.bench.peers.workload.Workload;
 import io.mq.bench.process.CpuTime;
-import io.mq.testkit.cluster.Programs;
+import io.mq.testkit.process.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

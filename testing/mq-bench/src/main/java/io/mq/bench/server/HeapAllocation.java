@@ -1,5 +1,6 @@
 package io.mq.bench.server;
 
+import io.mq.testkit.process.Jcmd;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

@@ -1,5 +1,6 @@
 package io.mq.bench.server;
 
+import io.mq.testkit.process.Jcmd;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.mq.testkit.cluster.IsolatedJvm;
 import io.mq.testkit.cluster.NamespaceNetwork;
 import io.mq.testkit.cluster.Network;
-import io.mq.testkit.cluster.Programs;
+import io.mq.testkit.process.Programs;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

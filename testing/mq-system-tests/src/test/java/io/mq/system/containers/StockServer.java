@@ -1,7 +1,7 @@
 package io.mq.system.containers;
 
 import io.mq.system.Archives;
-import io.mq.testkit.cluster.Programs;
+import io.mq.testkit.process.Jcmd;
 import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
@@ -125,9 +125,7 @@ public abstract class StockServer implements AutoCloseable {
     /** Writes a heap dump beside the log, and returns its path. */
     Path dumpHeap() throws IOException {
         Path dump = log().resolveSibling(directory.getFileName() + ".hprof");
-        Files.deleteIfExists(dump);
-        String pid = Long.toString(process.orElseThrow().pid());
-        Programs.run(List.of(jdk.resolve("bin/jcmd").toString(), pid, "GC.heap_dump", dump.toString()));
+        new Jcmd(jdk.resolve("bin/jcmd")).dumpHeap(process.orElseThrow().pid(), dump);
         return dump;
     }
 

@@ -1,5 +1,6 @@
 package io.mq.testkit.cluster;
 
+import io.mq.testkit.process.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package io.mq.testkit.cluster;
 
 import io.mq.testkit.process.AtExit;
+import io.mq.testkit.process.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,6 +1,7 @@
 package io.mq.testkit.cluster;
 
 import io.mq.testkit.process.AtExit;
+import io.mq.testkit.process.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -151,26 +151,13 @@ public final class ServerProcess implements Closeable {
 
     /** Writes a thread dump to the working directory, and returns its path. */
     public Path dumpThreads() throws IOException {
-        return diagnose("Thread.print -l", "threads.txt");
+        return Files.writeString(
+                errors.resolveSibling("threads.txt"), Jcmd.require().threads(pid()));
     }
 
     /** Returns the heap usage after a full GC. */
     public long liveHeapBytes() throws IOException {
-        // The last line is "Total <instances> <bytes>".
-        String histogram =
-                Files.readString(diagnose("GC.class_histogram", "heap.txt")).strip();
-        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
-    }
-
-    private Path diagnose(String command, String file) throws IOException {
-        Path output = errors.resolveSibling(file);
-        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        new ProcessBuilder(List.of(jcmd.toString(), Long.toString(pid()), command))
-                .redirectOutput(output.toFile())
-                .start()
-                .onExit()
-                .join();
-        return output;
+        return Jcmd.require().liveHeapBytes(pid());
     }
 
     /** Returns the resident set size in MiB, or 0 if it is unavailable. */

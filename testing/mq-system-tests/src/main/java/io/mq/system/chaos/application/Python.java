@@ -1,6 +1,6 @@
 package io.mq.system.chaos.application;
 
-import io.mq.testkit.cluster.Programs;
+import io.mq.testkit.process.Programs;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.mq.testkit.cluster;
+package io.mq.testkit.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ public final class Programs {
     }
 
     /** Runs a command, and returns whether it succeeded. */
-    static boolean tryRun(String line) {
+    public static boolean tryRun(String line) {
         try {
             run(line);
             return true;

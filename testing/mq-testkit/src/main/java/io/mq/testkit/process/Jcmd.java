@@ -1,7 +1,6 @@
-package io.mq.bench.server;
+package io.mq.testkit.process;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,8 +18,13 @@ public record Jcmd(Path executable) {
                 .map(Jcmd::new);
     }
 
+    /** Like {@link #find}, but fails on a JRE. */
+    public static Jcmd require() throws IOException {
+        return find().orElseThrow(() -> new IOException("jcmd was not found; run this with a JDK"));
+    }
+
     /** Runs a full GC in the given JVM and waits for it to finish. */
-    void collectGarbage(long pid) throws IOException {
+    public void collectGarbage(long pid) throws IOException {
         run(pid, "GC.run");
     }
 
@@ -30,7 +34,7 @@ public record Jcmd(Path executable) {
     }
 
     /** Starts the JMX agent that accepts only local clients, and returns its URL. */
-    String startLocalAgent(long pid) throws IOException {
+    public String startLocalAgent(long pid) throws IOException {
         run(pid, "ManagementAgent.start_local");
         String status = run(pid, "ManagementAgent.status");
         Matcher url = Pattern.compile("service:jmx:\\S+").matcher(status);
@@ -40,19 +44,24 @@ public record Jcmd(Path executable) {
         return url.group();
     }
 
+    /** Returns a thread dump that includes the locks. */
+    String threads(long pid) throws IOException {
+        return run(pid, "Thread.print -l");
+    }
+
+    /** Returns the heap usage after a full GC. */
+    long liveHeapBytes(long pid) throws IOException {
+        // The last line is "Total <instances> <bytes>".
+        String histogram = run(pid, "GC.class_histogram").strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+    }
+
+    /** Writes a heap dump, replacing an older one. */
+    public void dumpHeap(long pid, Path file) throws IOException {
+        run(pid, "GC.heap_dump -overwrite \"%s\"".formatted(file));
+    }
+
     private String run(long pid, String command) throws IOException {
-        Process process = new ProcessBuilder(List.of(executable.toString(), Long.toString(pid), command))
-                .redirectErrorStream(true)
-                .start();
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        try {
-            if (process.waitFor() != 0) {
-                throw new IOException("jcmd %d %s failed; it printed:%n%s".formatted(pid, command, printed));
-            }
-            return printed;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while running jcmd", e);
-        }
+        return Programs.run(List.of(executable.toString(), Long.toString(pid), command));
     }
 }
