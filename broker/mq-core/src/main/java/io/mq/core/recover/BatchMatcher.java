@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -85,8 +87,10 @@ final class BatchMatcher {
         private final boolean isApplied;
         private long offset = -1;
         private boolean isMissing;
-        /** Whether it belongs to an applied transaction, whose outcome the journal does not show. */
-        private boolean mayBeRefused;
+        private boolean isTransactional;
+
+        /** Whether it does not continue its producer's previous batch, so that it was probably refused. */
+        private boolean isOutOfSequence;
 
         /** Whether another attempt stands for this batch, so that this one has no place in the log. */
         private boolean isRepeat;
@@ -118,6 +122,15 @@ final class BatchMatcher {
             return recordedOffset.stream()
                     .mapToObj(base -> new Range(base, base + fingerprint.count))
                     .anyMatch(recorded -> gaps.stream().noneMatch(recorded::overlaps));
+        }
+
+        /** Returns whether it belongs to an applied transaction, whose outcome the journal does not show. */
+        private boolean mayBeRefused() {
+            return isApplied && isTransactional;
+        }
+
+        private boolean canFollow(Journaled previous) {
+            return epoch > previous.epoch || sequencePlus(0).equals(previous.sequencePlus(previous.fingerprint.count));
         }
 
         private Range offsets() {
@@ -166,7 +179,7 @@ final class BatchMatcher {
     Journaled add(RecordBatch batch, boolean isApplied, boolean isTransactional, OptionalLong recordedOffset) {
         Journaled added = new Journaled(batch, isApplied);
         added.recordedOffset = recordedOffset;
-        added.mayBeRefused = isApplied && isTransactional;
+        added.isTransactional = isTransactional;
         batches.add(added);
         if (batch.producerId() != 0) {
             added.isRepeat = attempts.containsKey(added.fingerprint);
@@ -196,6 +209,7 @@ final class BatchMatcher {
     void match(LogRepair log, SegmentCopies copies) throws IOException {
         findStored(log, copies);
         chooseAttempts();
+        markOutOfSequence();
         List<Range> gaps = findGaps(log);
         List<Journaled> pending = new ArrayList<>();
         long next = log.known().start();
@@ -204,7 +218,7 @@ final class BatchMatcher {
             if (batch.isRepeat || (batch.offset < 0 && batch.isRecordedOutside(gaps))) {
                 continue;
             }
-            if (batch.offset < 0 && batch.mayBeRefused && !hasMatch) {
+            if (batch.offset < 0 && batch.mayBeRefused() && !hasMatch) {
                 // The journal begins with a transaction's batch t, then d matches at 30, and 20 to 29 are lost.
                 // Although t fits, it may have been refused, and the lost batch may be older than the journal.
                 pending.clear();
@@ -212,14 +226,9 @@ final class BatchMatcher {
                 pending.add(batch);
             } else if (batch.offset + batch.fingerprint.count > next) {
                 Range between = new Range(Math.min(next, batch.offset), batch.offset);
-                // With a t b d in the journal and a . d in the segments, the transaction t must have been refused.
-                List<Journaled> accepted =
-                        pending.stream().filter(each -> !each.mayBeRefused).toList();
-                // With a b c d in the journal and a . d in the segments, only one of b and c was stored. An idempotent
-                // producer's batch can be refused, so it could be either, and 10 to 19 stay lost.
-                boolean needsExactFit = gaps.contains(between)
-                        && pending.stream().anyMatch(each -> each.isApplied && each.fingerprint.producer != 0);
-                if (!hasMatch || !(fill(pending, between, gaps) || fill(accepted, between, gaps) || needsExactFit)) {
+                if (hasMatch && gaps.contains(between)) {
+                    fillBetween(pending, between);
+                } else {
                     fillBefore(pending, between, gaps, !hasMatch);
                 }
                 pending.clear();
@@ -233,8 +242,7 @@ final class BatchMatcher {
         long tailStart =
                 hasMatch || gaps.isEmpty() ? next : gaps.get(gaps.size() - 1).start();
         Set<Journaled> cleaned = findCleaned(log);
-        List<Journaled> uncleaned =
-                pending.stream().filter(batch -> !cleaned.contains(batch)).toList();
+        List<Journaled> uncleaned = without(pending, cleaned::contains);
         // With a b c d in the journal, a and b compacted, and 20 to 39 lost, it is c and d that fill the gap.
         long cleanedEnd = log.versions().cleanedEnd();
         boolean isAligned =
@@ -283,6 +291,20 @@ final class BatchMatcher {
                 first.offset = -1;
                 batch.offset = offset;
                 batch.isRepeat = false;
+            }
+        }
+    }
+
+    private void markOutOfSequence() {
+        Map<Long, Journaled> lastStored = new HashMap<>();
+        for (Journaled batch : batches) {
+            if (batch.fingerprint.producer != 0 && !batch.isRepeat) {
+                Journaled previous = lastStored.get(batch.fingerprint.producer);
+                batch.isOutOfSequence =
+                        batch.offset < 0 && !batch.isApplied && previous != null && !batch.canFollow(previous);
+                if (!batch.isOutOfSequence) {
+                    lastStored.put(batch.fingerprint.producer, batch);
+                }
             }
         }
     }
@@ -393,6 +415,34 @@ final class BatchMatcher {
     }
 
     /**
+     * Fills the gap between two matches from the batches that the journal has between them.
+     *
+     * <p>With {@code a b c d} in the journal and {@code a . d} in the segments, only one of b and c was stored. If b is
+     * out of sequence, or only b is of a kind that can be refused, c gets offset 10. If both are transactions, 10 to 19
+     * stay lost: a wrong guess would drop an acknowledged batch without a report.
+     */
+    private void fillBetween(List<Journaled> pending, Range gap) {
+        List<Journaled> inSequence = without(pending, batch -> batch.isOutOfSequence);
+        Stream.of(
+                        pending,
+                        without(pending, Journaled::mayBeRefused),
+                        inSequence,
+                        without(inSequence, batch -> batch.isTransactional),
+                        without(pending, batch -> !batch.isApplied && batch.fingerprint.producer != 0))
+                .filter(candidates -> messageCount(candidates) == gap.count())
+                .findFirst()
+                .ifPresent(stored -> place(stored, gap.start()));
+    }
+
+    private static long messageCount(List<Journaled> batches) {
+        return batches.stream().mapToLong(batch -> batch.fingerprint.count).sum();
+    }
+
+    private static List<Journaled> without(List<Journaled> batches, Predicate<Journaled> isLeftOut) {
+        return batches.stream().filter(isLeftOut.negate()).toList();
+    }
+
+    /**
      * Assigns the offsets in {@code range} to a prefix of {@code batches}, and returns whether it did. The range must
      * be one of the gaps, and the prefix must fill it exactly and include every applied batch.
      */
@@ -421,7 +471,7 @@ final class BatchMatcher {
     private void fillBefore(List<Journaled> batches, Range between, List<Range> gaps, boolean isJournalStart) {
         long end = endOfJournaled(between);
         long start = end;
-        for (int first = batches.size() - 1; first >= 0 && !batches.get(first).mayBeRefused; first--) {
+        for (int first = batches.size() - 1; first >= 0 && !batches.get(first).mayBeRefused(); first--) {
             start -= batches.get(first).fingerprint.count;
             if (gaps.contains(new Range(start, end))) {
                 place(batches.subList(first, batches.size()), start);

@@ -91,6 +91,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -1249,13 +1250,7 @@ class OfflineRecoveryTest {
     void gapIsNotFilledWithARefusedTransaction() throws IOException {
         start();
         publish("m0-text", "m1-text");
-        LeasedMessage leased = node.broker()
-                .queues()
-                .receive(new WorkRequest("orders", "workers", "w", "test", Optional.empty()), 1, Duration.ZERO)
-                .thenCompose(LeasedBatch::open)
-                .join()
-                .get(0);
-        TransactionRequest.Acks ack = new TransactionRequest.Acks("orders", "workers", List.of(leased.token()));
+        TransactionRequest.Acks ack = leaseOldestMessage();
         TransactionOperations transactions = node.broker().transactions();
         transactions.transact("", transaction(1, "m2-text", ack)).join();
         publish("m3-text");
@@ -1271,6 +1266,39 @@ class OfflineRecoveryTest {
 
         assertThat(recover()).contains("1 copied from the journal");
         assertThat(read("orders", 1)).containsExactly("m1-text", "m2-text", "m3-text", "m4-text");
+    }
+
+    @Test
+    void gapIsNotFilledWithARefusedTransactionWithoutTheCheckpoint() throws IOException {
+        start();
+        publish("m0-text");
+        TransactionRequest.Acks ack = leaseOldestMessage();
+        node.broker()
+                .transactions()
+                .transact("", transaction(1, "m1-text", ack))
+                .join();
+        restart();
+        publish("m2-text");
+        assertThatThrownBy(node.broker().transactions().transact("", transaction(2, "refused", ack))::join)
+                .hasMessageContaining("already settled");
+        publish("m3-text", "m4-text");
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, "m3-text");
+        checkpoint = Optional.empty();
+
+        recover();
+
+        assertAllMessages();
+    }
+
+    private TransactionRequest.Acks leaseOldestMessage() {
+        LeasedMessage leased = node.broker()
+                .queues()
+                .receive(new WorkRequest("orders", "workers", "w", "test", Optional.empty()), 1, Duration.ZERO)
+                .thenCompose(LeasedBatch::open)
+                .join()
+                .get(0);
+        return new TransactionRequest.Acks("orders", "workers", List.of(leased.token()));
     }
 
     private void openProducer() {
@@ -1314,6 +1342,56 @@ class OfflineRecoveryTest {
 
         assertThat(recover()).contains("2 copied from the journal");
         assertThat(read("orders", 1)).containsExactly("m1-text", "m2-text", "m3-text");
+    }
+
+    /** Loses the checkpoint, and the messages m1 and m2, between which the journal has a refused batch. */
+    private void loseCheckpointAndBatchesAround(ThrowingCallable refused) throws IOException {
+        start();
+        openProducer();
+        restart();
+        publish("m0-text");
+        produce(1, 0, "m1-text");
+        assertThatThrownBy(refused).hasCauseInstanceOf(BrokerException.class);
+        publish("m2-text", "m3-text");
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, "m1-text");
+        damage(ORDERS, "m2-text");
+        checkpoint = Optional.empty();
+    }
+
+    @Test
+    void batchOutOfSequenceIsLeftOutOfAGapWithoutTheCheckpoint() throws IOException {
+        loseCheckpointAndBatchesAround(() -> produce(1, 2, "refused"));
+
+        assertThat(recover()).contains("2 copied from the journal");
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text", "m3-text");
+    }
+
+    @Test
+    void producersOnlyBatchIsLeftOutOfAGapThatTheOthersFill() throws IOException {
+        start();
+        openProducer();
+        restart();
+        publish("m0-text");
+        assertThatThrownBy(() -> produce(1, 1, "refused")).hasMessageContaining("in order");
+        publish("m1-text", "m2-text");
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, "m1-text");
+        checkpoint = Optional.empty();
+
+        recover();
+
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text");
+    }
+
+    @Test
+    void gapIsReportedIfOnlyTheLostCheckpointShowedWhichBatchWasFenced() throws IOException {
+        loseCheckpointAndBatchesAround(() -> {
+            openProducer();
+            produce(1, 1, "refused");
+        });
+
+        assertThat(recover()).contains("orders/0: 2 messages, offsets 1-2").doesNotContain("copied from the journal");
     }
 
     @Test
