@@ -88,8 +88,9 @@ final class BatchMatcher {
         private long offset = -1;
         private boolean isMissing;
         private boolean isTransactional;
+        private long opens;
 
-        /** Whether it does not continue its producer's previous batch, so that it was probably refused. */
+        /** Whether its epoch or sequence cannot follow its producer's previous batch, so that it was probably refused. */
         private boolean isOutOfSequence;
 
         /** Whether another attempt stands for this batch, so that this one has no place in the log. */
@@ -129,8 +130,11 @@ final class BatchMatcher {
             return isApplied && isTransactional;
         }
 
+        /** Opening a producer fences its previous epoch. */
         private boolean canFollow(Journaled previous) {
-            return epoch > previous.epoch || sequencePlus(0).equals(previous.sequencePlus(previous.fingerprint.count));
+            return epoch > previous.epoch
+                    || (opens == previous.opens
+                            && sequencePlus(0).equals(previous.sequencePlus(previous.fingerprint.count)));
         }
 
         private Range offsets() {
@@ -175,9 +179,12 @@ final class BatchMatcher {
     /**
      * @param isApplied whether the log's recorded end already accounts for the batch
      * @param recordedOffset the base offset that the state of its producer shows
+     * @param opens how often the journal has opened its producer before it
      */
-    Journaled add(RecordBatch batch, boolean isApplied, boolean isTransactional, OptionalLong recordedOffset) {
+    Journaled add(
+            RecordBatch batch, boolean isApplied, boolean isTransactional, OptionalLong recordedOffset, long opens) {
         Journaled added = new Journaled(batch, isApplied);
+        added.opens = opens;
         added.recordedOffset = recordedOffset;
         added.isTransactional = isTransactional;
         batches.add(added);
@@ -418,17 +425,22 @@ final class BatchMatcher {
      * Fills the gap between two matches from the batches that the journal has between them.
      *
      * <p>With {@code a b c d} in the journal and {@code a . d} in the segments, only one of b and c was stored. If b is
-     * out of sequence, or only b is of a kind that can be refused, c gets offset 10. If both are transactions, 10 to 19
-     * stay lost: a wrong guess would drop an acknowledged batch without a report.
+     * out of sequence, or only b is of a kind that can be refused, or only c has the gap's size, c gets offset 10. If
+     * nothing tells them apart, 10 to 19 stay lost: a wrong guess would drop an acknowledged batch without a report.
      */
     private void fillBetween(List<Journaled> pending, Range gap) {
         List<Journaled> inSequence = without(pending, batch -> batch.isOutOfSequence);
+        long surplus = messageCount(pending) - gap.count();
+        List<Journaled> ofSurplusSize = pending.stream()
+                .filter(batch -> !batch.isApplied && batch.fingerprint.count == surplus)
+                .toList();
         Stream.of(
                         pending,
                         without(pending, Journaled::mayBeRefused),
                         inSequence,
                         without(inSequence, batch -> batch.isTransactional),
-                        without(pending, batch -> !batch.isApplied && batch.fingerprint.producer != 0))
+                        without(pending, batch -> !batch.isApplied && batch.fingerprint.producer != 0),
+                        ofSurplusSize.size() == 1 ? without(pending, ofSurplusSize::contains) : pending)
                 .filter(candidates -> messageCount(candidates) == gap.count())
                 .findFirst()
                 .ifPresent(stored -> place(stored, gap.start()));

@@ -80,6 +80,13 @@ final class ProducerOutcomes {
                 : OptionalLong.empty();
     }
 
+    /** Returns how often the journal has opened the batch's producer before an index. This needs no state. */
+    long opensBefore(long index, RecordBatch batch) {
+        return opens.getOrDefault(batch.producerId(), List.of()).stream()
+                .filter(open -> open < index)
+                .count();
+    }
+
     /** Returns whether the batch has a producer that cannot have expired since. */
     private boolean isRemembered(long index, RecordBatch batch) {
         return batch.producerId() != 0

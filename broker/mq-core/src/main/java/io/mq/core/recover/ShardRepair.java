@@ -249,7 +249,8 @@ final class ShardRepair {
                                 isApplied,
                                 command.type() == CommandType.TRANSACT
                                         || command.type() == CommandType.TRANSACT_WITH_IDS,
-                                shard.producerOutcomes().findOffset(index, command))));
+                                shard.producerOutcomes().findOffset(index, command),
+                                shard.producerOutcomes().opensBefore(index, found.batch()))));
         for (Map.Entry<PartitionId, BatchMatcher> matcher : matchers.entrySet()) {
             matcher.getValue().match(logs.get(matcher.getKey()), copies);
         }

@@ -1309,8 +1309,13 @@ class OfflineRecoveryTest {
     }
 
     private void produce(int epoch, int sequence, String payload) {
-        RecordBatch batch = RecordBatch.of(List.of(record(payload)));
-        batch.stampProducer(7, epoch, sequence);
+        produce(7, epoch, sequence, payload);
+    }
+
+    private void produce(long producerId, int epoch, int sequence, String... payloads) {
+        RecordBatch batch = RecordBatch.of(
+                Stream.of(payloads).map(payload -> record(payload)).toList());
+        batch.stampProducer(producerId, epoch, sequence);
         node.broker()
                 .batchPublisher()
                 .publish("orders", OptionalInt.of(0), batch, Optional.empty(), Due.NOW)
@@ -1385,11 +1390,29 @@ class OfflineRecoveryTest {
     }
 
     @Test
-    void gapIsReportedIfOnlyTheLostCheckpointShowedWhichBatchWasFenced() throws IOException {
+    void fencedBatchIsLeftOutOfAGapWithoutTheCheckpoint() throws IOException {
         loseCheckpointAndBatchesAround(() -> {
             openProducer();
             produce(1, 1, "refused");
         });
+
+        recover();
+
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text", "m3-text");
+    }
+
+    @Test
+    void onlyBatchOfTheSurplusSizeIsLeftOutOfAGap() throws IOException {
+        loseCheckpointAndBatchesAround(() -> produce(8, 1, 0, "refused", "refused too"));
+
+        recover();
+
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text", "m3-text");
+    }
+
+    @Test
+    void gapIsReportedIfOnlyTheLostCheckpointShowedWhichBatchWasRefused() throws IOException {
+        loseCheckpointAndBatchesAround(() -> produce(8, 1, 0, "refused"));
 
         assertThat(recover()).contains("orders/0: 2 messages, offsets 1-2").doesNotContain("copied from the journal");
     }
