@@ -11,12 +11,14 @@ import io.mq.core.state.producer.ProducerSequences;
 import io.mq.core.state.producer.ProducerState;
 import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.table.StateImage;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * Infers from a shard's final state what became of the journaled batches of idempotent producers. The journal also has
@@ -24,10 +26,12 @@ import java.util.OptionalLong;
  */
 final class ProducerOutcomes {
 
-    /** These maps hold journal indexes, by producer id. */
-    private final Map<Long, List<Long>> opens = new HashMap<>();
+    /** For each producer id, how often it has been opened up to each journal index that opens it. */
+    private final Map<Long, NavigableMap<Long, Long>> opens = new HashMap<>();
 
+    /** These maps hold journal indexes, by producer id. */
     private final Map<Long, Long> lastAdoptions = new HashMap<>();
+
     private final Map<Long, Long> lastExpiries = new HashMap<>();
 
     /** The last unbroken series of journal indexes. */
@@ -43,8 +47,8 @@ final class ProducerOutcomes {
         unbroken = new Range(index == unbroken.end() ? unbroken.start() : index, index + 1);
         for (Command<?> command : commands) {
             if (command instanceof OpenProducerCommand open) {
-                opens.computeIfAbsent(open.producerId(), id -> new ArrayList<>())
-                        .add(index);
+                long count = opensBefore(index + 1, open.producerId()) + 1;
+                opens.computeIfAbsent(open.producerId(), id -> new TreeMap<>()).put(index, count);
             } else if (command instanceof AdoptProducerCommand adopt) {
                 lastAdoptions.put(adopt.producerId(), index);
             } else if (command instanceof ExpireProducersCommand expire) {
@@ -80,11 +84,11 @@ final class ProducerOutcomes {
                 : OptionalLong.empty();
     }
 
-    /** Returns how often the journal has opened the batch's producer before an index. This needs no state. */
-    long opensBefore(long index, RecordBatch batch) {
-        return opens.getOrDefault(batch.producerId(), List.of()).stream()
-                .filter(open -> open < index)
-                .count();
+    /** Returns how often the journal has opened a producer before an index. This needs no state. */
+    long opensBefore(long index, long producerId) {
+        Map.Entry<Long, Long> last =
+                opens.getOrDefault(producerId, Collections.emptyNavigableMap()).lowerEntry(index);
+        return last == null ? 0 : last.getValue();
     }
 
     /** Returns whether the batch has a producer that cannot have expired since. */
@@ -102,9 +106,7 @@ final class ProducerOutcomes {
                 || lastAdoptions.getOrDefault(producer.id(), 0L) >= index) {
             return false;
         }
-        long laterOpens = opens.getOrDefault(producer.id(), List.of()).stream()
-                .filter(open -> open >= index)
-                .count();
+        long laterOpens = opensBefore(Long.MAX_VALUE, producer.id()) - opensBefore(index, producer.id());
         return batch.producerEpoch() + laterOpens < producer.epoch();
     }
 

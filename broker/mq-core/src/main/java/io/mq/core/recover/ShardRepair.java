@@ -250,7 +250,8 @@ final class ShardRepair {
                                 command.type() == CommandType.TRANSACT
                                         || command.type() == CommandType.TRANSACT_WITH_IDS,
                                 shard.producerOutcomes().findOffset(index, command),
-                                shard.producerOutcomes().opensBefore(index, found.batch()))));
+                                shard.producerOutcomes()
+                                        .opensBefore(index, found.batch().producerId()))));
         for (Map.Entry<PartitionId, BatchMatcher> matcher : matchers.entrySet()) {
             matcher.getValue().match(logs.get(matcher.getKey()), copies);
         }
