@@ -6,7 +6,7 @@
 
   <groupId>io.mq</groupId>
   <artifactId>mq</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>mq</name>
   <description>A persistent, distributed message queue for Jakarta EE and gRPC.</description>

@@ -12,7 +12,7 @@
   <version>1.0</version>
 
   <properties>
-    <mq.version>0.6.0-SNAPSHOT</mq.version>
+    <mq.version>0.7.0-SNAPSHOT</mq.version>
   </properties>
 
   <repositories>

@@ -100,7 +100,7 @@ spec:
                     app.kubernetes.io/name: mq
       containers:
         - name: mq
-          image: registry.example/mq:0.6.0
+          image: registry.example/mq:0.7.0
           workingDir: /tmp
           env:
             - name: POD_NAME

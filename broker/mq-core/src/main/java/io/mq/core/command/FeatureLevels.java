@@ -37,11 +37,14 @@ public final class FeatureLevels {
     /** Adds the commands and state machine rules of mq 0.5.0. */
     public static final int RELEASE_0_5 = 9;
 
-    /** Adds the formats of mq 0.6.0. Not released yet, so new commands and settings belong here. */
+    /** Adds the formats of mq 0.6.0. */
     public static final int RELEASE_0_6 = 10;
 
+    /** Adds the formats and rules of mq 0.7.0. Not released yet, so new commands and settings belong here. */
+    public static final int RELEASE_0_7 = 11;
+
     /** The highest level that this version of mq supports. */
-    public static final int NEWEST = RELEASE_0_6;
+    public static final int NEWEST = RELEASE_0_7;
 
     private FeatureLevels() {}
 }

@@ -205,7 +205,8 @@ class CommandCodecTest {
         "6, 50 51 52 53 54 55 56 57 58 60 61 62",
         "7, ''",
         "8, 22 70 71 72 75 76 77 80 85 90 91 92 93 94 95 96 100 101 105 106 107 108 109 110 111 112 113 114",
-        "9, 63 64 65 66 67 68 115 116 117 120 121 122 123 125 126"
+        "9, 63 64 65 66 67 68 115 116 117 120 121 122 123 125 126",
+        "10, 34 35 36 37 38 45 46 47 49 69 103"
     })
     void releasedFeatureLevelsAreClosed(int level, String numbers) {
         assertThat(Stream.of(CommandType.values())
