@@ -109,6 +109,8 @@ class StoredGroupSettingsTest {
                         "6 afterLastAttempt=DEAD_LETTER",
                         "6 brakePercent=80",
                         "9 rateLimit=0.0",
-                        "9 concurrencyLimit=0");
+                        "9 concurrencyLimit=0",
+                        "10 disconnectGrace=PT2S",
+                        "10 timeLimit=PT0S");
     }
 }
