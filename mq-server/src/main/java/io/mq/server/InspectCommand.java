@@ -30,7 +30,7 @@ final class InspectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        try (CoreClasses core = CoreClasses.openWithStore()) {
+        try (CoreClasses core = CoreClasses.openWithStore(dataDir)) {
             return (Integer) core.call(INSPECTION, "inspect", dataDir, System.out, System.err);
         } catch (StartupFailedException e) {
             System.err.println("mq: " + e.getMessage());

@@ -30,7 +30,7 @@ final class DerbyInspection {
         if (!Files.isDirectory(database)) {
             return Optional.empty();
         }
-        Path temporary = Files.createTempDirectory("mq-inspect");
+        Path temporary = temporaryDirectory("mq-inspect");
         try (DerbyDatabase copy = DerbyDatabase.open(copy(database, temporary.resolve(database.getFileName())))) {
             return Optional.of(copy.transact(DerbyInspection::check));
         } catch (StartupException newerSchema) {
@@ -40,6 +40,11 @@ final class DerbyInspection {
         } finally {
             DerbyDatabase.deleteTree(temporary);
         }
+    }
+
+    /** Reads the property itself, because the launcher may have changed it since the JDK read it. */
+    static Path temporaryDirectory(String prefix) throws IOException {
+        return Files.createTempDirectory(Path.of(System.getProperty("java.io.tmpdir")), prefix);
     }
 
     /**

@@ -23,7 +23,7 @@ final class DerbySalvage {
         if (Files.notExists(database)) {
             return Optional.empty();
         }
-        Path temporary = Files.createTempDirectory("mq-recover");
+        Path temporary = DerbyInspection.temporaryDirectory("mq-recover");
         DerbySystem.start(temporary);
         // DerbyDatabase.open() would refuse the whole database because of one bad page. Derby verifies each page it
         // reads.

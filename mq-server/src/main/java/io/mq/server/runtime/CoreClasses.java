@@ -47,23 +47,33 @@ public final class CoreClasses implements Closeable {
         return open(List.of());
     }
 
-    /** Loads the core together with the checkpoint store, whose jars are extracted to temporary files. */
-    public static CoreClasses openWithStore() throws StartupFailedException, IOException {
-        return open(extract(STORE_JARS));
+    /**
+     * Loads the core together with the checkpoint store, whose jars are extracted to temporary files.
+     *
+     * @param dataDirectory empty for the configured one
+     */
+    public static CoreClasses openWithStore(String dataDirectory) throws StartupFailedException, IOException {
+        return open(extract(STORE_JARS, dataDirectory));
     }
 
     /** Like {@link #openWithStore}, but also loads the object stores, the cluster module and their libraries. */
     public static CoreClasses openWithLibraries() throws StartupFailedException, IOException {
-        return open(extract(OFFLINE_JARS));
+        return open(extract(OFFLINE_JARS, ""));
     }
 
-    private static List<URL> extract(Pattern names) throws IOException {
+    private static List<URL> extract(Pattern names, String dataDirectory) throws StartupFailedException, IOException {
+        if (!TemporaryDirectory.isUsable(System.getProperties())) {
+            try (CoreClasses core = open()) {
+                Path data = dataDirectory.isEmpty() ? core.configuredDataDirectory() : Path.of(dataDirectory);
+                TemporaryDirectory.replace(System.getProperties(), data).deleteOnExit();
+            }
+        }
         List<URL> jars = new ArrayList<>();
         try (ZipInputStream ear =
                 new ZipInputStream(new BufferedInputStream(RuntimeDirectory.resource("mq/mq.ear"), BUFFER_BYTES))) {
             for (ZipEntry entry = ear.getNextEntry(); entry != null; entry = ear.getNextEntry()) {
                 if (names.matcher(entry.getName()).matches()) {
-                    Path jar = Files.createTempFile("mq-library", ".jar");
+                    Path jar = Files.createTempFile(TemporaryDirectory.current(), "mq-library", ".jar");
                     jar.toFile().deleteOnExit();
                     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(jar), BUFFER_BYTES)) {
                         ear.transferTo(out);
@@ -88,6 +98,13 @@ public final class CoreClasses implements Closeable {
         } catch (IOException e) {
             throw new StartupFailedException(StartupFailedException.INTERNAL, "cannot read the launcher's jar: " + e);
         }
+    }
+
+    /** Returns the data directory that {@code mq server} would use. */
+    public Path configuredDataDirectory() throws StartupFailedException {
+        String configured = (String) call("io.mq.core.broker.StoppedNode", "dataDirectory");
+        StartupReport.requireNoFailure();
+        return Path.of(configured).toAbsolutePath().normalize();
     }
 
     /** Calls a static method by reflection. Its parameters and result must be JDK types. */

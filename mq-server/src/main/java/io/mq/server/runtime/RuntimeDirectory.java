@@ -22,7 +22,7 @@ import java.util.SplittableRandom;
  */
 public final class RuntimeDirectory implements Closeable {
 
-    private static final String NAME = "runtime";
+    static final String NAME = "runtime";
     private static final String RESERVE = "reserve";
     private static final String UNPACKED = "unpacked";
 
@@ -98,12 +98,19 @@ public final class RuntimeDirectory implements Closeable {
      * Creates an ASCII-only symlink if the path has non-ASCII characters, because Payara cannot load its XML schemas
      * from such a path.
      */
-    private static Optional<Path> asciiLink(Path root) throws IOException {
+    private static Optional<Path> asciiLink(Path root) throws StartupFailedException {
         if (StandardCharsets.US_ASCII.newEncoder().canEncode(root.toString())) {
             return Optional.empty();
         }
-        return Optional.of(
-                Files.createSymbolicLink(Files.createTempDirectory("mq-").resolve("runtime"), root));
+        try {
+            return Optional.of(
+                    Files.createSymbolicLink(Files.createTempDirectory("mq-").resolve(NAME), root));
+        } catch (IOException e) {
+            throw new StartupFailedException(
+                    StartupFailedException.DIRECTORY_UNUSABLE,
+                    "%s has characters outside ASCII, so the node needs a link to it in %s, which it cannot create (%s); choose another --data-dir, or add -Djava.io.tmpdir=DIR to jvm.options"
+                            .formatted(root, TemporaryDirectory.current(), e));
+        }
     }
 
     /** Returns the directory for Payara's own jars, which is kept across restarts. */

@@ -2,7 +2,6 @@ package io.mq.server.secure;
 
 import io.mq.server.runtime.CoreClasses;
 import io.mq.server.runtime.StartupFailedException;
-import io.mq.server.runtime.StartupReport;
 import io.mq.server.secure.SecuritySetup.AuthorityFolders;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -202,9 +201,7 @@ public final class SecureCommand implements Callable<Integer> {
 
     private Path directory(CoreClasses core) throws StartupFailedException {
         if (dataDir.isEmpty()) {
-            String usual = (String) core.call(SecuritySetup.STOPPED_NODE, "dataDirectory");
-            StartupReport.requireNoFailure();
-            return Path.of(usual).toAbsolutePath().normalize();
+            return core.configuredDataDirectory();
         }
         Path directory = Path.of(dataDir).toAbsolutePath().normalize();
         // Require the parent to exist. Otherwise a mistyped path would be created and secured, while the real data

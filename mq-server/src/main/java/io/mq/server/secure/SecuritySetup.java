@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class SecuritySetup {
 
-    static final String STOPPED_NODE = "io.mq.core.broker.StoppedNode";
+    private static final String STOPPED_NODE = "io.mq.core.broker.StoppedNode";
     private static final String PASSWORDS = "io.mq.core.access.Passwords";
     private static final String SCRAM_VERIFIER = "io.mq.core.access.ScramVerifier";
 

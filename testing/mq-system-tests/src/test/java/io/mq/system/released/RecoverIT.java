@@ -39,6 +39,8 @@ class RecoverIT {
         List<String> words = new ArrayList<>(List.of(
                 ProcessHandle.current().info().command().orElse("java"),
                 "-XX:TieredStopAtLevel=1",
+                // Like the read-only /tmp of a container.
+                "-Djava.io.tmpdir=/dev/null",
                 "-jar",
                 options.jar().toString(),
                 "recover",
