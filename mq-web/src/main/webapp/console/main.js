@@ -29,5 +29,21 @@ async function start() {
   }
 }
 
+/**
+ * Ignores the second click of a double click, and the repeats of a held Enter key. By then the button may mean
+ * something else, as Resume after Stop, or another button may be in its place.
+ */
+function ignoreRepeat(event) {
+  const isRepeat = event.type === 'click'
+    ? event.detail > 1 && event.target.closest('button')
+    : event.repeat && event.key === 'Enter' && !event.target.closest('textarea');
+  if (isRepeat) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}
+
+addEventListener('click', ignoreRepeat, { capture: true });
+addEventListener('keydown', ignoreRepeat, { capture: true });
 restoreTheme();
 start();

@@ -35,17 +35,10 @@ export function Dialog({ title, children }) {
 }
 
 /** A form that closes when it has done its work. */
-export function FormDialog({ title, children, ...form }) {
-  // An answer may come when this dialog has made room for another.
-  const isOpen = useRef(true);
-  useLayoutEffect(() => () => {
-    isOpen.current = false;
-  }, []);
-  return html`
-    <${Dialog} title=${title}>
-      <${Form} onDone=${() => isOpen.current && closeDialog()} onCancel=${closeDialog} ...${form}>${children}<//>
-    <//>`;
-}
+export const FormDialog = ({ title, children, ...form }) => html`
+  <${Dialog} title=${title}>
+    <${Form} label=${title} onDone=${closeDialog} onCancel=${closeDialog} ...${form}>${children}<//>
+  <//>`;
 
 /** Says what will happen before it does. What cannot be undone has a `name`, which has to be typed. */
 export function Confirmation({ name, action, children, ...dialog }) {

@@ -1,5 +1,6 @@
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { refresh } from '../api/polling.js';
+import { showFailure } from './failure.js';
 import { html } from './html.js';
 import { Failure } from './parts.js';
 import { toast } from './toast.js';
@@ -7,8 +8,12 @@ import { toast } from './toast.js';
 /** What is filled in, by name. Numbers stay text: the node reads them, and says what is wrong with them. */
 const valuesOf = form => Object.fromEntries([...new FormData(form)].filter(([, value]) => value !== ''));
 
-/** The button may mean something else by then, as after a dry run. */
-const ignoreSecondClick = event => event.detail > 1 && event.preventDefault();
+/**
+ * Returns those of the `names` whose value differs from the one that the form began with; an emptied value is ''. A
+ * form sends only these, so that it undoes nothing that somebody else has set meanwhile.
+ */
+export const changesOf = (names, typed, initial) => Object.fromEntries(
+  names.map(name => [name, typed[name] ?? '']).filter(([name, value]) => value !== String(initial[name] ?? '')));
 
 function report(outcome) {
   if (outcome) {
@@ -17,12 +22,27 @@ function report(outcome) {
   }
 }
 
+function reveal(form, problem) {
+  const field = form.elements.namedItem(problem.field?.split('.').at(-1));
+  field?.closest?.('details')?.setAttribute('open', '');
+  field?.focus?.();
+  form.querySelector(':scope > .failure').scrollIntoView({ block: 'nearest' });
+}
+
 /**
  * `action` gets the values, and may resolve to a sentence that says what it has done. What it rejects with is shown,
- * and the form keeps what was typed.
+ * and the form keeps what was typed. If the form is gone by then, the failure is shown under its `label`.
  */
-export function Form({ action, submit, dismiss = 'Cancel', tone = 'primary', onDone, onCancel, onInput, children }) {
+export function Form({
+  action, submit, label = submit, dismiss = 'Cancel', tone = 'primary', onDone, onCancel, onInput, children,
+}) {
   const [{ isBusy, problem }, setState] = useState({});
+  const element = useRef();
+  useLayoutEffect(() => {
+    if (problem) {
+      reveal(element.current, problem);
+    }
+  }, [problem]);
   async function send(event) {
     event.preventDefault();
     const form = event.currentTarget;
@@ -33,20 +53,26 @@ export function Form({ action, submit, dismiss = 'Cancel', tone = 'primary', onD
     try {
       const done = await action(valuesOf(form));
       setState({});
-      onDone?.();
+      // Another dialog may have taken the place of this one.
+      if (form.isConnected) {
+        onDone?.();
+      }
       report(done);
     } catch (failure) {
-      setState({ problem: failure });
-      form.elements.namedItem(failure.field?.split('.').at(-1))?.focus?.();
+      if (form.isConnected) {
+        setState({ problem: failure });
+      } else {
+        showFailure(label, failure);
+      }
     }
   }
   return html`
-    <form class="form" onSubmit=${send} onInput=${onInput} aria-busy=${isBusy}>
+    <form class="form" ref=${element} onSubmit=${send} onInput=${onInput} aria-busy=${isBusy}>
       ${children}
       <${Failure} problem=${problem} />
       <div class="actions">
         ${onCancel && html`<button type="button" onClick=${onCancel}>${dismiss}</button>`}
-        <button type="submit" class=${tone} aria-disabled=${isBusy} onClick=${ignoreSecondClick}>${submit}</button>
+        <button type="submit" class=${tone} aria-disabled=${isBusy}>${submit}</button>
       </div>
     </form>`;
 }
@@ -79,9 +105,10 @@ export function Field({ label, hint, initial, options, onValue, ...attributes })
 /** A button that acts without a question. `action` is like that of a form. */
 export function ActionButton({ action, children, ...attributes }) {
   const [isBusy, setBusy] = useState(false);
-  async function act() {
+  async function act({ currentTarget: button }) {
+    const label = button.ariaLabel ?? button.textContent.trim();
     setBusy(true);
-    report(await action().catch(problem => `Failed: ${problem.message}`));
+    report(await action().catch(problem => showFailure(label, problem)));
     setBusy(false);
   }
   return html`

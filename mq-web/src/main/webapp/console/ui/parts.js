@@ -79,12 +79,14 @@ export const Empty = ({ title, command, children }) => html`
     ${command && html`<code class="command">${command}</code>`}
   </div>`;
 
-export const Notice = ({ tone = 'warning', text, children }) => html`
-  <p class="notice ${tone}" role=${tone === 'critical' ? 'alert' : 'status'}>
+export const Notice = ({ tone = 'warning', look = '', text, children }) => html`
+  <p class="notice ${tone} ${look}" role=${tone === 'critical' ? 'alert' : 'status'}>
     <${Icon} name=${tone} /><${Text} value=${sentence(text)} />${children}
   </p>`;
 
-export const Failure = ({ problem }) => problem && html`<${Notice} tone="critical" text=${problem.message} />`;
+/** Stays in view while its form or page scrolls. */
+export const Failure = ({ problem }) =>
+  problem && html`<${Notice} tone="critical" look="failure" text=${problem.message} />`;
 
 /** Shows what `usePolled` has: its child is a function of the data. */
 export function Loaded({ from: { data, problem }, children: show }) {

@@ -1,7 +1,7 @@
 /** Settings of a topic or group. Each is described by the properties of its field, and by `mayBeEmpty`. */
 
 import { FormDialog, Opener } from './dialog.js';
-import { Field } from './form.js';
+import { changesOf, Field } from './form.js';
 import { html } from './html.js';
 import { Card, Text } from './parts.js';
 import { Table } from './table.js';
@@ -23,15 +23,13 @@ export const SettingFields = ({ settings, values = {} }) => html`
     ${settings.map(setting => html`<${SettingField} setting=${setting} value=${values[setting.name]} />`)}
   </div>`;
 
-/** Sends only what was changed, so that it undoes nothing that somebody else has set meanwhile. */
 function Edit({ settings, values, save }) {
   async function saveChanges(typed) {
-    const all = settings.map(({ name }) => [name, typed[name] ?? '']);
-    const changes = all.filter(([name, value]) => value !== String(values[name] ?? ''));
-    if (changes.length === 0) {
+    const changes = changesOf(settings.map(({ name }) => name), typed, values);
+    if (Object.keys(changes).length === 0) {
       return 'Nothing was changed';
     }
-    await save(Object.fromEntries(changes));
+    await save(changes);
     return 'Saved the settings';
   }
   return html`

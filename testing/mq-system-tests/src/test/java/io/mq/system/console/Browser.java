@@ -20,7 +20,7 @@ import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
-/** Operates the console by keyboard only. It finds controls by name and reaches them with the Tab key. */
+/** Operates the console by keyboard. It finds controls by name and reaches them with the Tab key. */
 final class Browser implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -118,6 +118,40 @@ final class Browser implements AutoCloseable {
 
     Browser press(String control) {
         return focus(control).keys(Keys.ENTER);
+    }
+
+    /** Clicks with the mouse; {@code count} is 2 for the second click of a double click. */
+    Browser click(String control, int count) {
+        List<?> point = (List<?>) focus(control).run("return probe.centreOf(document.activeElement)");
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            driver.executeCdpCommand(
+                    "Input.dispatchMouseEvent",
+                    Map.of("type", type, "button", "left", "clickCount", count, "x", point.get(0), "y", point.get(1)));
+        }
+        return drawn();
+    }
+
+    /** Repeats Enter once, as the keyboard does while the key is held. */
+    Browser repeatEnter() {
+        driver.executeCdpCommand(
+                "Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", "Enter", "text", "\r", "autoRepeat", true));
+        return drawn();
+    }
+
+    /** Keeps the page's requests back while the steps run. */
+    Browser offline(Runnable steps) {
+        run("""
+                const send = fetch;
+                const { promise, resolve } = Promise.withResolvers();
+                window.fetch = (...request) => promise.then(() => send(...request));
+                window.reconnect = () => resolve(window.fetch = send);
+                """);
+        try {
+            steps.run();
+        } finally {
+            run("reconnect()");
+        }
+        return this;
     }
 
     /** Submits a dialog until it succeeds, because a cluster refuses requests during an election. */

@@ -168,6 +168,16 @@ class ConsoleIT {
     }
 
     @Test
+    void doubleClickAndHeldKeyActOnce() {
+        new FormConsoleChecks(browser, api).repeatDoesNotUndoAToggle();
+    }
+
+    @Test
+    void failureIsInViewEvenIfItsDialogWasClosed() throws IOException {
+        new FormConsoleChecks(browser, api).failuresAreSeen();
+    }
+
+    @Test
     void payloadIsDecodedAsProtobuf() throws Exception {
         new PayloadConsoleChecks(browser, api).protobufIsDecoded(directory);
     }

@@ -20,13 +20,21 @@ window.probe = {
     return target ? stops.indexOf(target) - before.length : null;
   },
 
+  centreOf(element) {
+    const { x, y, width, height } = element.getBoundingClientRect();
+    return [x + width / 2, y + height / 2];
+  },
+
   async flaws() {
     if (document.querySelector('[aria-busy="true"], .plot:empty')) {
       return ['the page is still loading'];
     }
     const { violations } = await axe.run({ resultTypes: ['violations'], rules: { 'target-size': { enabled: true } } });
     const tooWide = [...document.querySelectorAll('html, dialog')].filter(box => box.scrollWidth > box.clientWidth);
+    const failures = (document.querySelector('dialog[open]') ?? document).querySelectorAll('.failure');
+    const unseen = [...failures].filter(each => !each.contains(document.elementFromPoint(...probe.centreOf(each))));
     return [
+      ...unseen.map(failure => `out of view: ${failure.textContent}`),
       ...violations.flatMap(({ id, nodes }) => nodes.map(node => `${id}: ${node.html}: ${node.failureSummary}`)),
       ...tooWide.map(box => `${box.localName} scrolls sideways`),
       ...document.body.innerText.match(/\bundefined\b|\bNaN\b|\[object /g) ?? [],
