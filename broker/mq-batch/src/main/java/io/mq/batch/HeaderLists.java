@@ -61,9 +61,7 @@ public final class HeaderLists {
             return new Header(name, value);
         }
         try {
-            return Header.of(
-                    name,
-                    base64 == null ? null : ByteBuffer.wrap(Base64.getDecoder().decode(base64)));
+            return Header.of(name, base64 == null ? null : ByteBuffer.wrap(Base64Text.decode(base64)));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "has invalid base64 for '%.100s'; use value for text".formatted(name), e);

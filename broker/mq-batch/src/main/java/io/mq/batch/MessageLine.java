@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.mq.batch.Record.Header;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
-import java.util.Base64;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,7 +31,16 @@ public final class MessageLine {
 
     /** The members that describe the message to publish. */
     public static final List<String> MEMBERS = List.of(
-            "payload", "key", "headers", "encoding", "partition", "ttl", "tombstone", "createTimeMillis", "headerList");
+            "payload",
+            "key",
+            "headers",
+            "encoding",
+            "partition",
+            "ttl",
+            "dueAt",
+            "tombstone",
+            "createTimeMillis",
+            "headerList");
 
     /** The members that the constructor expects as maps if they are objects. */
     public static final Set<String> OBJECT_MEMBERS = Set.of("headers", "error");
@@ -44,7 +55,6 @@ public final class MessageLine {
             "timestamp",
             "messageId",
             "scheduleId",
-            "dueAt",
             "payloadBytes",
             "truncated",
             "token",
@@ -156,7 +166,7 @@ public final class MessageLine {
                 && Stream.of("key", "payload").anyMatch(name -> text(name).contains("\ufffd"));
     }
 
-    /** Returns the message, without the member {@code ttl}. */
+    /** Returns the message, without the members {@code ttl} and {@code dueAt}. */
     public Record record(String encoding) {
         if (Stream.of("payload", "key", "headers", HEADER_LIST).noneMatch(this::has)) {
             throw new InvalidMemberException("payload", "is missing; \"payload\": \"\" makes an empty message");
@@ -212,7 +222,7 @@ public final class MessageLine {
         // Declared base64 may be wrapped in lines. Otherwise white space shows that the assumption is wrong.
         String digits = isAssumed ? text : WHITE_SPACE.matcher(text).replaceAll("");
         try {
-            return Base64.getDecoder().decode(digits.replace('-', '+').replace('_', '/'));
+            return Base64Text.decode(digits);
         } catch (IllegalArgumentException e) {
             throw new InvalidMemberException(name, "is not valid base64; set \"encoding\": \"utf8\" to send text");
         }
@@ -241,6 +251,24 @@ public final class MessageLine {
         return isExport() || !has("partition")
                 ? Optional.empty()
                 : Optional.of((int) number("partition", Integer.MAX_VALUE));
+    }
+
+    public Optional<Duration> ttl() {
+        try {
+            return find("ttl").map(DurationParser::parse);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidMemberException("ttl", "'%.80s' %s".formatted(text("ttl"), e.getMessage()));
+        }
+    }
+
+    /** Returns when a scheduled message is due. A message with an offset has already been appended to a topic. */
+    public Optional<Instant> dueAt() {
+        try {
+            return has("offset") ? Optional.empty() : find("dueAt").map(Instant::parse);
+        } catch (DateTimeParseException e) {
+            throw new InvalidMemberException(
+                    "dueAt", "'%.80s' is not a timestamp such as 2026-01-31T12:00:00Z".formatted(text("dueAt")));
+        }
     }
 
     private long number(String name, long max) {

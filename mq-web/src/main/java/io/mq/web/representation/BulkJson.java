@@ -20,12 +20,17 @@ public final class BulkJson {
 
         private final String topic;
         private final Encoding requested;
+        private final boolean keepsDueTimes;
         private String assumedEncoding;
 
-        /** @param requested the request's {@code encoding} parameter, or null */
-        public Lines(String topic, Encoding requested) {
+        /**
+         * @param requested the request's {@code encoding} parameter, or null
+         * @param keepsDueTimes false if the request's own due time replaces those of the lines
+         */
+        public Lines(String topic, Encoding requested, boolean keepsDueTimes) {
             this.topic = topic;
             this.requested = requested;
+            this.keepsDueTimes = keepsDueTimes;
         }
 
         public void add(MessageLine line, BulkPublish messages) {
@@ -46,9 +51,8 @@ public final class BulkJson {
             Record record = line.record(encoding);
             messages.add(
                     line.partition().map(OptionalInt::of).orElse(OptionalInt.empty()),
-                    line.find("ttl")
-                            .map(ttl -> Expiry.withTtl(record, Field.duration("ttl", ttl)))
-                            .orElse(record));
+                    line.ttl().map(ttl -> Expiry.withTtl(record, ttl)).orElse(record),
+                    line.dueAt().filter(time -> keepsDueTimes));
         }
     }
 
@@ -57,6 +61,8 @@ public final class BulkJson {
             String topic,
             int count,
             @Schema(ref = "Durability") String durability,
+
+            @Schema(description = "One entry for each partition and dueAt")
             List<PartitionAcknowledged> partitions,
 
             @Schema(
@@ -84,7 +90,7 @@ public final class BulkJson {
             int partition,
             int count,
 
-            @Schema(description = "The partition's other messages follow without gaps")
+            @Schema(description = "The entry's other messages follow without gaps")
             Long firstOffset,
 
             @Schema(description = "Replaces firstOffset for scheduled messages")

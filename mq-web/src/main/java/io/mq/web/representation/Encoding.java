@@ -1,5 +1,6 @@
 package io.mq.web.representation;
 
+import io.mq.batch.Base64Text;
 import io.mq.core.error.BrokerException;
 import io.mq.web.request.Field;
 import java.nio.ByteBuffer;
@@ -10,12 +11,10 @@ import java.util.Locale;
 /** The encoding of keys and payloads in JSON. */
 public enum Encoding {
     BASE64 {
-        /** Accepts the standard and the URL-safe alphabet, with or without padding, like protobuf's JSON mapping. */
         @Override
         public ByteBuffer decode(String field, String text) {
             try {
-                return ByteBuffer.wrap(
-                        Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
+                return ByteBuffer.wrap(Base64Text.decode(text));
             } catch (IllegalArgumentException e) {
                 throw Field.invalid(field, "is not valid base64; set \"encoding\": \"utf8\" to send text");
             }

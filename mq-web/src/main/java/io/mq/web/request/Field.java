@@ -1,5 +1,6 @@
 package io.mq.web.request;
 
+import io.mq.batch.DurationParser;
 import io.mq.core.config.DurationText;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -194,13 +195,8 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
     }
 
     public static Duration duration(String name, String text) {
-        if (text.endsWith("M")) {
-            // Reject the ambiguous unit "M". If a user who wants six months of retention got six minutes, data would be
-            // lost.
-            throw invalid(name, "%s may be months or minutes; write 30d or 30m".formatted(quoted(text)));
-        }
         try {
-            return DurationText.parse(text);
+            return DurationParser.parse(text);
         } catch (IllegalArgumentException e) {
             throw invalid(name, "%s %s".formatted(quoted(text), e.getMessage()));
         }

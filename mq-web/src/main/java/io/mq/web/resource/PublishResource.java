@@ -103,7 +103,7 @@ public class PublishResource {
             @Context HttpHeaders headers,
             byte[] body) {
         MediaType type = headers.getMediaType();
-        Lines lines = new Lines(topic, encoding);
+        Lines lines = new Lines(topic, encoding, delay == null && deliverAt == null);
         Optional<String> chosen = Optional.ofNullable(encoding).map(Encoding::toString);
         Consumer<BulkPublish> source =
                 messages -> JsonLines.forEach(body, type, chosen, line -> lines.add(line, messages));

@@ -6,7 +6,10 @@ import io.mq.web.RawHttp;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BatchRequestsTest extends RequestsThroughFollower {
@@ -36,7 +39,7 @@ class BatchRequestsTest extends RequestsThroughFollower {
     void responseNamesOnlyAnAssumedEncoding() {
         String fromCli = "{'topic': 't', 'offset': 1, 'payload': 'shipped'}";
 
-        assertThat(batch(201, "", "{'payload': 'shipped'}" + fromCli)).contains("'assumedEncoding':'base64'");
+        assertThat(batch(201, "", "{'payload': 'c2hpcHBlZA'}" + fromCli)).contains("'assumedEncoding':'base64'");
         assertThat(batch(201, "", fromCli)).contains("'assumedEncoding':'utf8'");
         assertThat(batch(201, "?encoding=base64", "{'payload': 'YW\\nJj'}")).doesNotContain("'assumedEncoding'");
         assertThat(batch(201, "", "{'payload': 'a', 'encoding': 'utf8'}{'payload': {}}"))
@@ -97,6 +100,12 @@ class BatchRequestsTest extends RequestsThroughFollower {
         assertRefused(400, "{'paylod': ''}", "the closest match is payload");
         assertRefused(400, "{'payload': '!'}", "not valid base64");
         assertRefused(400, "{'payload': 'hello world'}", "not valid base64");
+        assertRefused(400, "{'payload': 'order-1234'}", "payload is not valid base64");
+        assertRefused(400, "{'key': 'resize', 'encoding': 'base64'}", "key is not valid base64");
+        assertRefused(400, "{'headerList': [{'name': 'h', 'base64': 'resize'}]}", "invalid base64");
+        assertRefused(400, "{'payload': '', 'ttl': '1M'}", "months or minutes");
+        assertRefused(400, "{'payload': '', 'dueAt': '2026-01-31 12:00'}", "not a timestamp");
+        assertRefused(400, "{'payload': '', 'dueAt': '9999-01-31T12:00:00Z'}", "366 days");
         assertRefused(400, "{'payload': '', 'payload': ''}", "more than once");
         assertRefused(400, "{'payload': '', 'partition': 1e999999999}", "non-negative integer");
         assertRefused(400, "{'payload': ''\n{'payload': ''}", "not valid JSON");
@@ -166,9 +175,44 @@ class BatchRequestsTest extends RequestsThroughFollower {
                 .contains("firstScheduleId")
                 .doesNotContain("firstOffset");
 
-        batch(201, "", messagesOf(get(topic + "/scheduled")));
+        batch(201, "?delay=0s", messagesOf(get(topic + "/scheduled")));
 
         assertThat(all("payload", fetch(0))).containsExactly("a", "b");
+    }
+
+    @Test
+    void importedScheduledMessagesKeepTheirDueTimesAndTtl() {
+        batch(201, "?delay=1h&encoding=utf8", "{'payload': 'a', 'ttl': '1m'}{'payload': 'b'}");
+        batch(201, "?delay=14d&encoding=utf8", "{'payload': 'c'}");
+        String export = get(topic + "/scheduled");
+        call(200, "POST " + topic + "/scheduled/cancel?all=true", "");
+
+        String stored =
+                batch(201, "", messagesOf(export) + "{'payload': 'ZA==', 'dueAt': '2001-01-01T01:00:00+01:00'}");
+
+        String imported = get(topic + "/scheduled");
+        assertThat(all("count", stored)).containsExactly("4", "1", "2", "1");
+        for (String member : List.of("dueAt", "payload", "mq.ttl")) {
+            assertThat(all(member, imported)).isNotEmpty().isEqualTo(all(member, export));
+        }
+        assertThat(all("payload", fetch(0))).containsExactly("d");
+    }
+
+    @Test
+    void dueTimesAreBounded() {
+        String lines = IntStream.rangeClosed(0, 10_000)
+                .mapToObj(second -> "{'key':'','dueAt':'%s'}\n".formatted(Instant.ofEpochSecond(second)))
+                .collect(Collectors.joining());
+
+        assertThat(batch(413, "", lines)).contains("line 10001: ", "due times");
+    }
+
+    @Test
+    void textIsNotMistakenForBase64OnOtherRoutes() {
+        assertThat(call(400, "POST " + topic + "/messages", "{'payload': 'order-1234'}"))
+                .contains("payload is not valid base64");
+        assertThat(call(400, "PUT /schedules/" + name + "/s", "{'every': '1h', 'key': 'user-1'}"))
+                .contains("key is not valid base64");
     }
 
     private static String messagesOf(String page) {

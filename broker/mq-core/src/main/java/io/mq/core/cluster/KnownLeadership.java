@@ -15,6 +15,7 @@ public class KnownLeadership implements Leadership {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile State state = new State(false, Optional.empty());
     private volatile boolean isLagging;
+    private volatile boolean hasOneVoter;
 
     /**
      * Records the current leader, and returns whether it has changed.
@@ -36,6 +37,15 @@ public class KnownLeadership implements Leadership {
             isLagging = lagging;
             listeners.forEach(Runnable::run);
         }
+    }
+
+    public final void setOnlyVoter(boolean hasOneVoter) {
+        this.hasOneVoter = hasOneVoter;
+    }
+
+    @Override
+    public final boolean hasOneVoter() {
+        return hasOneVoter;
     }
 
     @Override

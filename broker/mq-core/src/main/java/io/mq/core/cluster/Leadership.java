@@ -40,6 +40,11 @@ public interface Leadership {
         return false;
     }
 
+    /** Returns whether a cluster's shard has a single voter, so that only one disk has a newly committed entry. */
+    default boolean hasOneVoter() {
+        return false;
+    }
+
     /**
      * Registers a listener that runs after each leadership change. It may run on any thread and must return quickly.
      */

@@ -1,5 +1,6 @@
 package io.mq.core.config;
 
+import io.mq.batch.DurationParser;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +59,8 @@ final class Parsers {
     }
 
     private static long parseBytes(String text) {
-        Matcher quantity = quantity(text, "is not a size such as 4096, 64KiB, 8MiB or 1GiB");
+        Matcher quantity = QUANTITY.matcher(text);
+        require(quantity.matches(), "is not a size such as 4096, 64KiB, 8MiB or 1GiB");
         Long unit = BYTES.get(quantity.group(2).toLowerCase(Locale.ROOT));
         require(unit != null, "has an unknown unit; use B, KiB, MiB, GiB or TiB (powers of 1024)");
         try {
@@ -79,7 +81,7 @@ final class Parsers {
     }
 
     private static Duration parseDuration(String text, Duration min, Duration max) {
-        Duration value = DurationText.parse(text);
+        Duration value = DurationParser.parse(text);
         require(value.compareTo(min) >= 0 && value.compareTo(max) <= 0, "is out of bounds");
         return value;
     }
@@ -97,13 +99,6 @@ final class Parsers {
                     "contains characters that are invalid for file names in this locale; start mq with LC_ALL=C.UTF-8",
                     e);
         }
-    }
-
-    /** Splits the text into a number (group 1) and a unit (group 2). */
-    static Matcher quantity(String text, String complaint) {
-        Matcher matcher = QUANTITY.matcher(text);
-        require(matcher.matches(), complaint);
-        return matcher;
     }
 
     private static long within(long value, long min, long max) {

@@ -2,6 +2,7 @@ package io.mq.core.message;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -40,12 +41,20 @@ public record DeduplicationId(long high, long low, boolean isForRetries) {
     }
 
     /**
-     * Returns the id for one partition's part of a request. It depends on the partition count, because a repeat after
-     * partitions were added divides the messages differently, and must not lose those of a part that had failed.
+     * Returns the id for one part of a request.
+     *
+     * @param partitions the partition count by which the request was divided
+     * @param dueAt the due time of the part's messages, if they have their own
      */
-    public DeduplicationId ofPart(int partition, int partitions) {
-        return parse("part", high + "/" + low + "/" + partition + "/" + partitions)
+    public DeduplicationId ofPart(int partition, int partitions, Optional<Instant> dueAt) {
+        String due = dueAt.map(time -> "/" + time).orElse("");
+        return parse("part", high + "/" + low + "/" + partition + "/" + partitions + due)
                 .orElseThrow();
+    }
+
+    /** Returns the id for a publisher that has already looked for it in the other shards. */
+    public DeduplicationId forRetries() {
+        return new DeduplicationId(high, low, true);
     }
 
     /** Returns the id as the shards remember it. */

@@ -25,15 +25,15 @@ class ParsersTest {
 
     @Test
     void settingsTakeKeywordsAndUnitsInAnyLetterCase() {
-        // Leaves out paths and names, whose case matters.
+        // Leaves out paths, names and the unit m, whose case matters.
         List<Setting<?>> keywords = Settings.all().stream()
                 .filter(setting -> !setting.isPath() && !setting.key().matches(".*(claim|region|name|addr|root)"))
                 .toList();
 
         assertThat(keywords)
                 .contains(NodeSettings.LOG_LEVEL, AccessSettings.OPEN_REFLECTION)
-                .allSatisfy(setting -> assertThat(
-                                (Object) setting.parse(setting.defaultText().toUpperCase(Locale.ROOT)))
+                .allSatisfy(setting -> assertThat((Object) setting.parse(
+                                setting.defaultText().toUpperCase(Locale.ROOT).replaceAll("(?<=\\d)M$", "m")))
                         .as(setting.key())
                         .isEqualTo(setting.parse(setting.defaultText())));
     }
@@ -83,6 +83,15 @@ class ParsersTest {
     @ValueSource(strings = {"", "10", "s", "-1s", "1.5s", "1w", "1us", "PT10S", "forever", "999999999999999999d"})
     void rejectsInvalidDurations(String text) {
         assertRefused(Parsers.duration(Duration.ZERO, FOREVER), text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1M", "6 M"})
+    void monthsAreNotReadAsMinutes(String text) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> Parsers.durationOrForever(Duration.ZERO, FOREVER).apply(text))
+                .withMessageContaining("months or minutes");
     }
 
     @ParameterizedTest

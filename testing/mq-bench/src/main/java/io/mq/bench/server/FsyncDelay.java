@@ -1,7 +1,7 @@
 package io.mq.bench.server;
 
+import io.mq.batch.DurationParser;
 import io.mq.bench.peers.broker.CleanupStack;
-import io.mq.core.config.DurationText;
 import io.mq.testkit.cluster.FaultShim;
 import java.io.Closeable;
 import java.io.IOException;
@@ -77,7 +77,7 @@ public final class FsyncDelay {
 
         private static Optional<Duration> parse(String text) {
             try {
-                return Optional.of(DurationText.parse(text));
+                return Optional.of(DurationParser.parse(text));
             } catch (IllegalArgumentException e) {
                 return Optional.empty();
             }

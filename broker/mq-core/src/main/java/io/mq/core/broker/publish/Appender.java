@@ -58,7 +58,7 @@ public final class Appender {
     private final LongSupplier nanoClock;
     private final PendingAppends pending;
 
-    /** @param strongest the durability that the journal guarantees for every acknowledged command */
+    /** @param strongest the durability of an acknowledged command, unless its shard has only one voter */
     public Appender(
             Shards shards,
             StateMemory queueMemory,
@@ -99,6 +99,12 @@ public final class Appender {
                     Reason.DURABILITY_NOT_AVAILABLE,
                     "this broker is a single node and cannot replicate; request FSYNCED, or leave durability unset to get the strongest available");
         }
+        if (durability.equals(Optional.of(Durability.REPLICATED))
+                && shards.all().stream().anyMatch(shard -> shard.leadership().hasOneVoter())) {
+            throw BrokerException.of(
+                    Reason.DURABILITY_NOT_AVAILABLE,
+                    "only one node of this cluster stores messages so far; wait until 'mq cluster describe' shows more voters, or request FSYNCED");
+        }
         if (id.isEmpty()) {
             diskSpace.requireSpace();
         }
@@ -125,18 +131,26 @@ public final class Appender {
         if (id.isEmpty()) {
             return submit(topic, partition, batch, due, id);
         }
+        return findDuplicate(topic, partition, id.get(), batch.sizeInBytes()).thenCompose(duplicate -> {
+            if (duplicate.isPresent()) {
+                return CompletableFuture.completedFuture(duplicate.get());
+            }
+            diskSpace.requireSpace();
+            deduplicator.requireRoom(topic);
+            return submit(topic, partition, batch, due, id);
+        });
+    }
+
+    /** Returns the result for a publish that repeats an id, and counts the repeat. */
+    CompletableFuture<Optional<Published>> findDuplicate(
+            Topic topic, PartitionId partition, DeduplicationId id, int bytes) {
         return deduplicator
-                .findDurable(topic, partition, id.get(), batch.sizeInBytes())
-                .thenCompose(first -> {
-                    if (first.isPresent()) {
-                        counters.of(topic).deduplicated();
-                        return CompletableFuture.completedFuture(
-                                published(topic, first.get(), Instant.ofEpochMilli(clock.millis()), true));
-                    }
-                    diskSpace.requireSpace();
-                    deduplicator.requireRoom(topic);
-                    return submit(topic, partition, batch, due, id);
-                });
+                .findDurable(topic, partition, id, bytes)
+                .thenApply(found -> found.map(first -> {
+                    counters.of(topic).deduplicated();
+                    return published(
+                            topic, first, Instant.ofEpochMilli(clock.millis()), true, durabilityOf(topic, first.log()));
+                }));
     }
 
     private CompletableFuture<Published> submit(
@@ -150,6 +164,7 @@ public final class Appender {
         PartitionId log = delay.isZero() ? partition : partition.side(SideLogKind.of(delay));
         RecordBatch stored = storable(topic, log, batch, now.toEpochMilli());
         Journal journal = shards.of(topic, partition.partition()).journal();
+        Durability durability = durabilityOf(topic, partition);
         PendingAppends.Append append = new PendingAppends.Append(topic, log, stored, batch);
         if (id.isPresent()) {
             BatchPart part = new BatchPart(
@@ -160,7 +175,7 @@ public final class Appender {
             return pending.submit(append, () -> journal.submit(new AppendOnceCommand(part)), Appender::baseOffsetOf)
                     .thenApply(result -> {
                         count(result, startNanos);
-                        return published(topic, result.place(), now, result.isDuplicate());
+                        return published(topic, result.place(), now, result.isDuplicate(), durability);
                     });
         }
         CompletableFuture<AppendCommand.Appended> appending = delay.isZero()
@@ -175,7 +190,7 @@ public final class Appender {
                 counters.of(topic).published(count, size);
                 listener.published(count, size, nanoClock.getAsLong() - startNanos);
             }
-            return published(topic, new Place(log, appended.baseOffset()), now, appended.isDuplicate());
+            return published(topic, new Place(log, appended.baseOffset()), now, appended.isDuplicate(), durability);
         });
     }
 
@@ -197,14 +212,29 @@ public final class Appender {
         var unused = requireDelay(due, clock.instant());
     }
 
-    private Published published(Topic topic, Place first, Instant now, boolean isDuplicate) {
+    /** @throws BrokerException if the due time is too far ahead */
+    void requireValid(Due due) {
+        var unused = due.from(clock.instant());
+    }
+
+    /** Returns what the journal of a partition's shard currently guarantees. */
+    private Durability durabilityOf(Topic topic, PartitionId log) {
+        return durabilityOf(shards.of(topic, log.main().partition()));
+    }
+
+    private Durability durabilityOf(Shard shard) {
+        return shard.leadership().hasOneVoter() ? Durability.FSYNCED : strongest;
+    }
+
+    /** @param before the durability at the submission, because a voter may have joined or left before the commit */
+    private Published published(Topic topic, Place first, Instant now, boolean isDuplicate, Durability before) {
         boolean isScheduled = first.log().isSide();
         return new Published(
                 topic.name(),
                 first.log().main(),
                 isScheduled ? Published.NO_OFFSET : first.offset(),
                 now,
-                strongest,
+                before == Durability.REPLICATED ? durabilityOf(topic, first.log()) : before,
                 isDuplicate,
                 isScheduled ? Optional.of(ScheduleId.of(first)) : Optional.empty());
     }

@@ -16,30 +16,30 @@ final class BulkFailure {
     private BulkFailure() {}
 
     /**
-     * Returns one partition's error if nothing was stored, and otherwise an error that lists the affected messages.
+     * Returns one part's error if nothing was stored, and otherwise an error that lists the affected messages.
      *
-     * @param partitions the partition of each message, in the order of the request
-     * @param failures the errors by partition; not empty
+     * @param parts the number of each message's part, in the order of the request
+     * @param failures the errors by part; not empty
      */
-    static BrokerException of(int[] partitions, Map<Integer, BrokerException> failures) {
+    static BrokerException of(int[] parts, Map<Integer, BrokerException> failures) {
         BitSet refused = new BitSet();
         BitSet unknown = new BitSet();
-        for (int i = 0; i < partitions.length; i++) {
-            BrokerException failure = failures.get(partitions[i]);
+        for (int i = 0; i < parts.length; i++) {
+            BrokerException failure = failures.get(parts[i]);
             if (failure != null) {
                 boolean mayBeStored = failure.reason() == Reason.OUTCOME_UNKNOWN || failure.reason() == Reason.INTERNAL;
                 (mayBeStored ? unknown : refused).set(i + 1);
             }
         }
         BrokerException cause = failures.get(Collections.min(failures.keySet()));
-        if (refused.cardinality() == partitions.length) {
+        if (refused.cardinality() == parts.length) {
             return cause;
         }
-        int stored = partitions.length - refused.cardinality() - unknown.cardinality();
+        int stored = parts.length - refused.cardinality() - unknown.cardinality();
         return BrokerException.of(
                 Reason.OUTCOME_UNKNOWN,
                 "%d of %d messages are confirmed; send again those in metadata.refused, and those in metadata.unknown if duplicates are acceptable. The cause: %s"
-                        .formatted(stored, partitions.length, cause.getMessage()),
+                        .formatted(stored, parts.length, cause.getMessage()),
                 Map.of(
                         "stored",
                         Integer.toString(stored),

@@ -20,11 +20,13 @@ public final class PartitionChooser {
     }
 
     public int choose(Topic topic, Optional<ByteBuffer> key, Optional<DeduplicationId> id) {
-        if (key.isEmpty() && id.isPresent()) {
-            return id.get().partition(topic.partitions());
-        }
-        int partition = partitioner.choose(key, topic.partitions());
-        return key.isPresent() || topic.shards() == 1 ? partition : nextAvailable(topic, partition);
+        int partition = choose(topic.partitions(), key, id);
+        return key.isPresent() || id.isPresent() || topic.shards() == 1 ? partition : nextAvailable(topic, partition);
+    }
+
+    /** Chooses among the first partitions of a topic, whether they are available or not. */
+    int choose(int partitions, Optional<ByteBuffer> key, Optional<DeduplicationId> id) {
+        return key.isEmpty() && id.isPresent() ? id.get().partition(partitions) : partitioner.choose(key, partitions);
     }
 
     /** Returns {@code first} if no partition is available. */

@@ -4,6 +4,7 @@ import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.Limits;
+import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.command.FeatureLevels;
@@ -27,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
  * Publishes unbatched messages: validates each one, chooses its partition and submits it to the journal.
@@ -75,22 +78,40 @@ public final class Publisher {
     /**
      * Collects and validates many messages on the executor, without storing them.
      *
-     * @param source adds the messages. It runs again if it names a partition that this node may not know yet.
+     * @param source adds the messages. It runs again if it names a partition that this node may not know yet, or if
+     *     the request repeats one from before partitions were added.
      */
     public CompletableFuture<BulkPublish> collect(
             String topicName, Optional<DeduplicationId> id, Consumer<BulkPublish> source, Executor executor) {
-        Function<Topic, CompletableFuture<BulkPublish>> attempt = topic -> CompletableFuture.supplyAsync(
-                () -> {
-                    BulkPublish messages =
-                            new BulkPublish(this, appender, partitioner, topic, limits.batchBytesMax(), id);
-                    source.accept(messages);
-                    return messages;
-                },
-                executor);
+        Function<Topic, CompletableFuture<BulkPublish>> attempt = known -> shards.caughtUp(shardsToSearch(known, id))
+                .thenApplyAsync(done -> divide(shards.state().requireTopic(topicName), id, source), executor);
         return shards.withTopic(topicName, attempt)
                 .exceptionallyCompose(failure -> Failures.hasReason(failure, Reason.PARTITION_NOT_FOUND)
                         ? shards.withPartition(topicName, Integer.MAX_VALUE, attempt)
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Returns the shards that must be up to date to show an earlier attempt of a bulk publish. */
+    private List<Shard> shardsToSearch(Topic topic, Optional<DeduplicationId> id) {
+        boolean isNeeded = id.isPresent() && !id.get().isForRetries() && topic.partitions() > 1;
+        return IntStream.range(0, isNeeded ? topic.partitions() : 0)
+                .map(topic::shardOf)
+                .distinct()
+                .mapToObj(shards.all()::get)
+                .toList();
+    }
+
+    private BulkPublish divide(Topic topic, Optional<DeduplicationId> id, Consumer<BulkPublish> source) {
+        IntFunction<BulkPublish> among = partitions ->
+                new BulkPublish(this, appender, partitioner, topic, partitions, limits.batchBytesMax(), id);
+        BulkPublish messages = among.apply(topic.partitions());
+        source.accept(messages);
+        OptionalInt earlier = messages.findEarlierPartitionCount();
+        if (earlier.isPresent()) {
+            messages = among.apply(earlier.getAsInt());
+            source.accept(messages);
+        }
+        return messages;
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.Partitioner;
 import io.mq.batch.Record;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.topic.TopicDescription;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeduplicationTest {
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -120,23 +123,81 @@ class DeduplicationTest {
         assertThat(publish("t", "a").isDuplicate()).isFalse();
     }
 
+    private CompletableFuture<List<BulkPublish.Stored>> publishAll(String topic, String id, int messages) {
+        return fixture.broker()
+                .publisher()
+                .collect(
+                        topic,
+                        id(id),
+                        bulk -> IntStream.range(0, messages)
+                                .forEach(i ->
+                                        bulk.add(OptionalInt.empty(), i == 1 ? record("m") : record("k" + i, "m"))),
+                        Runnable::run)
+                .thenCompose(bulk -> bulk.submit(Optional.empty(), Due.NOW, Runnable::run));
+    }
+
+    private void setPartitions(String topic, int partitions) {
+        fixture.broker().topics().alter(topic, partitions, TopicConfig.DEFAULTS).join();
+    }
+
     @Test
     void repeatedBulkPublishStoresNothingInAnyPartition() {
-        for (int attempt = 0; attempt < 2; attempt++) {
-            fixture.broker()
-                    .publisher()
-                    .collect(
-                            "t",
-                            id("a"),
-                            bulk -> IntStream.range(0, 20)
-                                    .forEach(i ->
-                                            bulk.add(OptionalInt.empty(), i == 0 ? record("m") : record("k" + i, "m"))),
-                            Runnable::run)
-                    .thenCompose(bulk -> bulk.submit(Optional.empty(), Due.NOW, Runnable::run))
-                    .join();
-        }
+        publishAll("t", "a", 20).join();
+        publishAll("t", "a", 20).join();
 
         assertThat(topic().messages()).isEqualTo(20);
+    }
+
+    /** Two messages share a partition at some counts and not at others. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 20})
+    void repeatsStoreNothingAfterPartitionsWereAdded(int messages) {
+        fixture.create("growing", 1);
+        for (int partitions = 1; partitions <= 5; partitions++) {
+            setPartitions("growing", partitions);
+            for (int first = 1; first <= partitions; first++) {
+                boolean isRepeat = first < partitions;
+                List<BulkPublish.Stored> parts =
+                        publishAll("growing", "bulk" + first, messages).join();
+
+                assertThat(parts).allMatch(part -> part.first().isDuplicate() == isRepeat);
+                assertThat(parts.stream().mapToInt(BulkPublish.Stored::count).sum())
+                        .isEqualTo(messages);
+                assertThat(publish("growing", "single" + first).isDuplicate()).isEqualTo(isRepeat);
+            }
+        }
+
+        assertThat(fixture.broker().topics().describe("growing").messages()).isEqualTo(5L * (messages + 1));
+    }
+
+    @Test
+    void repeatAfterPartitionsWereAddedStoresTheMissingParts() {
+        // Leaves the state of an attempt of which only the first message's part was stored.
+        Record first = record("k0", "m");
+        int partition = new Partitioner().choose(first.key(), 4);
+        Optional<DeduplicationId> partId = id("a").map(whole -> whole.ofPart(partition, 4, Optional.empty()));
+        fixture.broker()
+                .publisher()
+                .publish(new PublishRequest("t", OptionalInt.empty(), first, false, Optional.empty(), Due.NOW, partId))
+                .join();
+        setPartitions("t", 7);
+
+        List<BulkPublish.Stored> parts = publishAll("t", "a", 20).join();
+
+        assertThat(parts)
+                .extracting(part -> part.first().partition().partition())
+                .containsExactly(0, 1, 2, 3);
+        assertThat(parts).allMatch(part -> part.first().isDuplicate() == part.equals(parts.get(partition)));
+        assertThat(topic().messages()).isEqualTo(1 + 20 - parts.get(partition).count());
+    }
+
+    @Test
+    void bulkPublishStoresNothingIfItsFirstPartFails() throws IOException {
+        disk.setCapacity(1 << 30);
+        fixture.set(StorageSettings.FREE_BYTES_MIN.key(), "2GiB").restart();
+
+        assertThatThrownBy(() -> publishAll("t", "a", 20).join()).hasMessageContaining("free");
+        assertThat(topic().messages()).isZero();
     }
 
     @Test
