@@ -385,6 +385,7 @@ final class LargestCommands {
         add(
                 new PutGroupRecordCommand(new GroupRecord(group, GroupRecord.Kind.LOG, NOW)),
                 new SeekCommand(group, NOW, List.of(new SeekCommand.Target(PARTITION, 1))),
+                new SeekCommand(group, NOW, List.of(new SeekCommand.Target(PARTITION, 1)), SeekCommand.Mode.REPLAY),
                 new PurgeQueueCommand(new QueueId(group, PARTITION), 1, MILLIS),
                 new AssignPartitionCommand(group, PARTITION, Long.MAX_VALUE - 1),
                 new CommitOffsetCommand(
@@ -474,6 +475,13 @@ final class LargestCommands {
                         queue,
                         MILLIS,
                         RedriveCommand.Step.START,
+                        Optional.of(LongStream.range(0, MANY).boxed().toList()),
+                        Integer.MAX_VALUE,
+                        MESSAGES),
+                new RedriveCommand(
+                        queue,
+                        MILLIS,
+                        RedriveCommand.Step.ADD_TO_STOPPED,
                         Optional.of(LongStream.range(0, MANY).boxed().toList()),
                         Integer.MAX_VALUE,
                         MESSAGES));

@@ -1,6 +1,9 @@
 package io.mq.core.backlog;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.group.SeekEffect;
 import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.CopyMessagesCommand.Purpose;
@@ -157,6 +160,9 @@ public final class Backlog {
     /** Sets the shard's feature level, which determines the rules for the following commands. */
     public void useLevel(int level) {
         transitions.level = level;
+        if (level >= FeatureLevels.RELEASE_0_7) {
+            history.startCountingSkips();
+        }
     }
 
     /** Notes a new batch of the partition. Returns whether that has changed the backlog. */
@@ -293,8 +299,7 @@ public final class Backlog {
      * resets the circuit breaker, because the operator has presumably fixed the cause of the failures.
      */
     public synchronized int redrive(RedriveCommand command) {
-        job.applyCommand(command);
-        if (command.step() != RedriveCommand.Step.STOP && command.step() != RedriveCommand.Step.CANCEL) {
+        if (job.apply(command, transitions::requeue)) {
             circuitBreaker.reset();
         }
         job.take(command.now()).forEach(transitions::requeue);
@@ -356,8 +361,8 @@ public final class Backlog {
     }
 
     /**
-     * Moves the queue to an offset. All messages from that offset on will be read from the log anew. Earlier messages
-     * that are still unsettled are skipped. Earlier dead messages stay in the backlog.
+     * Applies a seek in the mode {@link SeekCommand.Mode#MOVE}. All messages from the offset on will be read from the log
+     * anew. Earlier messages that are still unsettled are skipped. Earlier dead messages stay in the backlog.
      */
     public synchronized void seek(long offset) {
         UnreadableRanges.splitAt(slots, offset);
@@ -371,6 +376,74 @@ public final class Backlog {
         circuitBreaker.reset();
         early.removeBelow(Long.MAX_VALUE);
         moveTo(offset);
+    }
+
+    /** @param logStart limits the replay, because retention may have passed the offset since the seek was requested */
+    public synchronized SeekEffect seek(long offset, SeekCommand.Mode mode, long logStart) {
+        long replayFrom = Math.max(offset, logStart);
+        SeekEffect effect = previewSeek(offset, mode, replayFrom);
+        if (mode.skips()) {
+            purge().skip(offset);
+        }
+        if (mode.replays()) {
+            replay(replayFrom);
+        }
+        circuitBreaker.reset();
+        return effect;
+    }
+
+    /**
+     * Makes the messages from an offset on unread. Those that {@linkplain #staysInReplay stay} count as admitted early,
+     * so the queue passes over them.
+     */
+    private void replay(long offset) {
+        UnreadableRanges.splitAt(slots, offset);
+        slots.from(offset).filter(slot -> !staysInReplay(slot)).toList().forEach(order::remove);
+        early.removeFrom(offset);
+        slots.from(offset).forEach(slot -> early.add(slot.offset));
+        history.replayFrom(offset);
+        seeks++;
+        moveTo(Math.min(next, offset));
+    }
+
+    /**
+     * Returns whether reading a message from the log again would undo a decision about it, or lose an edit. Any other
+     * message must start anew, or it would overtake the replayed messages of its key.
+     */
+    private static boolean staysInReplay(Slot slot) {
+        return !slot.isRange()
+                && (slot.status.isParkedOrDead() || slot.attributes().copy().isPresent());
+    }
+
+    public synchronized SeekEffect previewSeek(long offset, SeekCommand.Mode mode) {
+        return previewSeek(offset, mode, offset);
+    }
+
+    private SeekEffect previewSeek(long offset, SeekCommand.Mode mode, long replayFrom) {
+        long before = purge().lossBySkip(offset).unread();
+        SeekEffect effect = new SeekEffect(0, mode.skips() ? before : 0, mode.skips() ? 0 : before, 0, 0, 0);
+        if (!mode.replays()) {
+            return effect;
+        }
+        long read = countRead() - (replayFrom - countUnreadBelow(replayFrom));
+        Slot first = slots.covering(replayFrom);
+        return slots.from(first == null ? replayFrom : first.offset)
+                .map(slot -> effectOfReplay(slot, replayFrom))
+                .reduce(effect.plus(new SeekEffect(read, 0, 0, 0, 0, 0)), SeekEffect::plus);
+    }
+
+    /** The count of repeated messages is negative, because it takes the slot out of those that were read. */
+    private static SeekEffect effectOfReplay(Slot slot, long replayFrom) {
+        boolean stays = staysInReplay(slot);
+        boolean isDead = slot.status.isDead();
+        boolean hasBegun = slot.hold != null || slot.attempts > 0;
+        return new SeekEffect(
+                Math.max(slot.offset, replayFrom) - slot.end(),
+                0,
+                0,
+                !stays && hasBegun ? 1 : 0,
+                stays && !isDead ? 1 : 0,
+                isDead ? 1 : 0);
     }
 
     public BacklogBypass bypass() {
@@ -519,6 +592,11 @@ public final class Backlog {
     /** Returns whether the message at an offset is in the backlog, or has left it. */
     public synchronized boolean hasRead(long offset) {
         return hasReadUnderLock(offset);
+    }
+
+    /** Returns whether the message at an offset has left the backlog, so that a replay would deliver it again. */
+    public synchronized boolean isFinished(long offset) {
+        return hasReadUnderLock(offset) && slots.covering(offset) == null;
     }
 
     /** For callers that hold the lock, and ask for every message. */
@@ -682,6 +760,11 @@ public final class Backlog {
         return history.total(end);
     }
 
+    /** Returns the number of skipped messages, without those before the group's start. */
+    public synchronized long countSkips() {
+        return history.countSkips();
+    }
+
     public synchronized long attemptsEndedByTimeLimit() {
         return transitions.leaseTimes.endedByTimeLimit();
     }
@@ -692,6 +775,11 @@ public final class Backlog {
 
     public synchronized RedriveProgress redriveProgress() {
         return job.progress();
+    }
+
+    /** Returns this partition's share of the rate of an unfinished redrive, or 0. */
+    public synchronized double redrivePerSecond() {
+        return job.perSecond();
     }
 
     /**
@@ -729,9 +817,11 @@ public final class Backlog {
             history.pack(out);
             circuitBreaker.pack(out);
             job.pack(out);
-            transitions.leaseTimes.pack(out, history.hasCancellations() || !unreadBatches.isEmpty());
-            history.packCancellations(out, !unreadBatches.isEmpty());
-            unreadBatches.pack(out);
+            boolean packsBatches = !unreadBatches.isEmpty() || history.countsSkips();
+            transitions.leaseTimes.pack(out, history.hasCancellations() || packsBatches);
+            history.packCancellations(out, packsBatches);
+            unreadBatches.pack(out, history.countsSkips());
+            history.packSkips(out);
         })));
         return pages;
     }
@@ -763,6 +853,7 @@ public final class Backlog {
         backlog.transitions.leaseTimes.load(head);
         backlog.history.loadCancellations(head);
         backlog.unreadBatches.load(head);
+        backlog.history.loadSkips(head);
         return backlog;
     }
 }

@@ -87,14 +87,14 @@ public final class BacklogBypass {
                 return Optional.empty();
             }
             List<Long> last = early.last().stream().boxed().toList();
-            Bypass bypass = new Bypass(history.skippedWithoutCancelled(), filtered);
+            Bypass bypass = new Bypass(history.revision(), filtered);
             return Optional.of(
                     new AdmitEarlyCommand(backlog.id(), now, backlog.next(), last, arrivals, Optional.of(bypass)));
         }
     }
 
     boolean isOutdated(Bypass bypass) {
-        return bypass.skipped() != history.skippedWithoutCancelled();
+        return bypass.skipped() != history.revision();
     }
 
     /** Runs after the arrivals have been added. */

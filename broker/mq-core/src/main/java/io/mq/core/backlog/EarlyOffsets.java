@@ -1,6 +1,7 @@
 package io.mq.core.backlog;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -13,8 +14,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The offsets that a queue has admitted early, for their priority or past a busy key, and that it must skip when it reads
- * up to them. Only the {@link EarlyPage}s with such offsets exist.
+ * The offsets that a queue has admitted early, for their priority or past a busy key, or has kept in a replay. It must skip
+ * them when it reads up to them. Only the {@link EarlyPage}s with such offsets exist.
  */
 final class EarlyOffsets {
     private static final int PAGE_OFFSETS = EarlyPage.OFFSETS;
@@ -143,6 +144,23 @@ final class EarlyOffsets {
                 pages.remove(number);
             }
         }
+    }
+
+    void removeFrom(long offset) {
+        // A run can end only at a page boundary, so cut there, and add the offsets after the boundary again.
+        long boundary = offset - offset % PAGE_OFFSETS;
+        long[] remaining =
+                LongStream.range(boundary, offset).filter(this::contains).toArray();
+        while (!pages.isEmpty() && pages.lastEntry().getValue().end() > boundary) {
+            Map.Entry<Long, EarlyPage> last = pages.pollLastEntry();
+            EarlyPage page = last.getValue();
+            changed.add(last.getKey());
+            size -= page.countBelow(page.end()) - page.countBelow(boundary);
+            if (page instanceof EarlyPage.Run run && run.countBelow(boundary) > 0) {
+                pages.put(last.getKey(), run.endingAt(boundary));
+            }
+        }
+        Arrays.stream(remaining).forEach(this::add);
     }
 
     long heapBytes() {

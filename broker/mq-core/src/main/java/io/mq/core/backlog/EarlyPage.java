@@ -118,6 +118,11 @@ sealed interface EarlyPage {
             return Optional.of(new Run(start, later.end, all.toArray()));
         }
 
+        /** @param boundary a multiple of {@link #OFFSETS} within the run */
+        Run endingAt(long boundary) {
+            return new Run(start, boundary, Arrays.copyOf(holes, holesBelow(boundary)));
+        }
+
         private int holesBelow(long offset) {
             int index = Arrays.binarySearch(holes, offset);
             return index < 0 ? -index - 1 : index;

@@ -44,6 +44,14 @@ final class History {
      */
     private BitSet skipped;
 
+    /**
+     * The total of skipped messages at the queue's first command of feature level 11, and -1 until then. It includes those
+     * before the group's start, and those that older seeks delivered again.
+     */
+    private long skippedBefore = -1;
+
+    private long replays;
+
     void add(long from, long to, DeliveryState end) {
         if (from >= to) {
             return;
@@ -85,8 +93,26 @@ final class History {
         return cancelled > 0;
     }
 
-    long skippedWithoutCancelled() {
-        return total(DeliveryState.SKIPPED) - cancelled;
+    void startCountingSkips() {
+        skippedBefore = countsSkips() ? skippedBefore : total(DeliveryState.SKIPPED);
+    }
+
+    boolean countsSkips() {
+        return skippedBefore >= 0;
+    }
+
+    long countSkips() {
+        return countsSkips() ? total(DeliveryState.SKIPPED) - skippedBefore : 0;
+    }
+
+    /** Returns a number that grows when a seek or a skip outdates a scan past busy keys. */
+    long revision() {
+        return total(DeliveryState.SKIPPED) - cancelled + replays;
+    }
+
+    void replayFrom(long offset) {
+        replays++;
+        forgetFrom(offset);
     }
 
     void forgetFrom(long offset) {
@@ -125,7 +151,7 @@ final class History {
         out.addAll(totals.entrySet(), total -> out.add(total.getKey()).add(total.getValue()));
     }
 
-    /** Must come last in its page, because it writes nothing below feature level 10. */
+    /** Writes nothing below feature level 10, where no field follows it in its page. */
     void packCancellations(Packer out, boolean isFollowed) {
         if (isFollowed || hasCancellations()) {
             out.add(cancelled).add(ByteBuffer.wrap(skipped == null ? new byte[0] : skipped.toByteArray()));
@@ -137,6 +163,20 @@ final class History {
             cancelled = in.nextLong();
             BitSet stored = BitSet.valueOf(in.nextBytes());
             skipped = hasCancellations() ? stored : null;
+        }
+    }
+
+    /** Must come last in its page, because it writes nothing below feature level 11. */
+    void packSkips(Packer out) {
+        if (countsSkips()) {
+            out.add(skippedBefore).add(replays);
+        }
+    }
+
+    void loadSkips(Unpacker in) {
+        if (in.hasNext()) {
+            skippedBefore = in.nextLong();
+            replays = in.nextLong();
         }
     }
 

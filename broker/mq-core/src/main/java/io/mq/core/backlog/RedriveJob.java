@@ -2,12 +2,14 @@ package io.mq.core.backlog;
 
 import io.mq.core.backlog.RedriveProgress.State;
 import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.RedriveCommand.Step;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -52,14 +54,22 @@ final class RedriveJob {
                 slots.isEmpty() ? 0 : (int) slots.all().filter(Slot::isSelected).count();
     }
 
-    void applyCommand(RedriveCommand command) {
+    /** Returns whether the command starts or resumes any messages. */
+    boolean apply(RedriveCommand command, Consumer<Slot> requeue) {
+        boolean staysStopped = command.step() == Step.ADD_TO_STOPPED
+                || (command.step() == Step.ADD_TO_RUNNING && state == State.STOPPED);
         switch (command.step()) {
             case START -> {
                 redriven = 0;
                 select(command);
                 usedUntilNanos = command.now() * NANOS_PER_MILLI - BURST_NANOS - headStartNanos(command);
             }
-            case ADD -> select(command);
+            case ADD, ADD_TO_RUNNING, ADD_TO_STOPPED -> {
+                select(command);
+                changeState(staysStopped ? State.STOPPED : State.RUNNING);
+            }
+            case IMMEDIATE ->
+                named(command).filter(RedriveJob::isRedrivable).toList().forEach(requeue);
             case STOP -> changeState(State.STOPPED);
             case RESUME -> changeState(State.RUNNING);
             case CANCEL -> {
@@ -67,6 +77,7 @@ final class RedriveJob {
                 slots.from(floor).forEach(this::drop);
             }
         }
+        return !staysStopped && command.step() != Step.STOP && command.step() != Step.CANCEL;
     }
 
     private void changeState(State next) {
@@ -74,14 +85,21 @@ final class RedriveJob {
     }
 
     private static boolean isSelectable(Slot slot) {
-        return slot.status.isParkedOrDead() && !slot.isSelected() && !slot.isRange();
+        return isRedrivable(slot) && !slot.isSelected();
+    }
+
+    private static boolean isRedrivable(Slot slot) {
+        return slot.status.isParkedOrDead() && !slot.isRange();
+    }
+
+    private Stream<Slot> named(RedriveCommand command) {
+        return command.offsets()
+                .map(offsets -> offsets.stream().distinct().map(slots::find).filter(Objects::nonNull))
+                .orElseGet(slots::all);
     }
 
     private void select(RedriveCommand command) {
-        Stream<Slot> named = command.offsets()
-                .map(offsets -> offsets.stream().map(slots::find).filter(Objects::nonNull))
-                .orElseGet(slots::all);
-        named.filter(RedriveJob::isSelectable).forEach(slot -> {
+        named(command).filter(RedriveJob::isSelectable).forEach(slot -> {
             floor = selected++ == 0 ? slot.offset : Math.min(floor, slot.offset);
             slots.setAttributes(slot, slot.attributes().selected(true));
         });
@@ -156,6 +174,10 @@ final class RedriveJob {
         usedUntilNanos = now * NANOS_PER_MILLI - unusedNanos(now) % intervalNanos;
         redriven += taken.size();
         return taken;
+    }
+
+    double perSecond() {
+        return selected == 0 ? 0 : (double) TimeUnit.SECONDS.toNanos(1) / intervalNanos;
     }
 
     RedriveProgress progress() {

@@ -303,12 +303,16 @@ final class Slots {
         return earlyCounts[status.ordinal()];
     }
 
-    /** Sets the offset from which slots count as early. It may move back only across offsets without slots. */
+    /** Sets the offset from which slots count as early. */
     void setEarlyFrom(long offset) {
         if (offset > earlyFrom && Arrays.stream(earlyCounts).anyMatch(count -> count > 0)) {
             from(earlyFrom)
                     .takeWhile(slot -> slot.offset < offset)
                     .forEach(slot -> earlyCounts[slot.status.ordinal()]--);
+        } else if (offset < earlyFrom) {
+            from(offset)
+                    .takeWhile(slot -> slot.offset < earlyFrom)
+                    .forEach(slot -> earlyCounts[slot.status.ordinal()]++);
         }
         earlyFrom = offset;
     }

@@ -49,9 +49,9 @@ public final class UnreadBatches {
         return fingerprints.length * Long.BYTES;
     }
 
-    void pack(Packer out) {
-        if (!isEmpty()) {
-            out.add(lastEnd).add(fingerprints.length);
+    void pack(Packer out, boolean isFollowed) {
+        if (isFollowed || !isEmpty()) {
+            out.add(isEmpty() ? 0 : lastEnd).add(fingerprints.length);
             Arrays.stream(fingerprints).forEach(out::add);
         }
     }

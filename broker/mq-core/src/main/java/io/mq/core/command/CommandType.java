@@ -116,7 +116,10 @@ public enum CommandType {
     ASSIGN_KAFKA_TOPICS(46, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     SET_KAFKA_GROUP_ID(49, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     BYPASS_KEYS(103, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
-    ACCEPT_GAP(47, FeatureLevels.RELEASE_0_6, Proposer.LEADER);
+    ACCEPT_GAP(47, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
+
+    SEEK_QUEUE(73, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
+    REDRIVE_MORE(74, FeatureLevels.RELEASE_0_7, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */
     public enum Proposer {

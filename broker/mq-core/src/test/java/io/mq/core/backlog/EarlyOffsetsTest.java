@@ -48,6 +48,11 @@ class EarlyOffsetsTest {
             expected.clear(0, next);
             int from = next + random.nextInt(60_000);
             add(IntStream.range(from, from + random.nextInt(15_000)).filter(offset -> random.nextInt(300) > 0));
+            if (random.nextInt(4) == 0) {
+                int cut = next + random.nextInt(75_000);
+                offsets.removeFrom(cut);
+                expected.clear(cut, 300_000);
+            }
             if (random.nextBoolean()) {
                 restart();
             }

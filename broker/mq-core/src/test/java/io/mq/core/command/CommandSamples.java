@@ -248,6 +248,10 @@ public final class CommandSamples {
                         SIDE,
                         BATCH);
             case REDRIVE -> new RedriveCommand(QUEUE, NOW, RedriveCommand.Step.STOP, Optional.of(List.of(3L)), 4, 5);
+            case REDRIVE_MORE ->
+                new RedriveCommand(QUEUE, NOW, RedriveCommand.Step.IMMEDIATE, Optional.of(List.of(3L)), 4, 5);
+            case SEEK_QUEUE ->
+                new SeekCommand("g", TIME, List.of(new SeekCommand.Target(PARTITION, 3)), SeekCommand.Mode.REPLAY);
             case PURGE_QUEUE -> new PurgeQueueCommand(QUEUE, 3, NOW);
             case BYPASS_KEYS ->
                 new AdmitEarlyCommand(QUEUE, NOW, 3, List.of(4L), List.of(new LeaseCommand.Arrival(5, 6, 7, 8, 9)))

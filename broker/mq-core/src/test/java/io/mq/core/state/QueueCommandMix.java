@@ -7,6 +7,7 @@ import io.mq.core.command.deduplication.AppendOnceCommand;
 import io.mq.core.command.deduplication.ExpireIdsCommand;
 import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.group.ConfigureGroupCommand;
+import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
@@ -39,6 +40,7 @@ import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.SideLogKind;
 import io.mq.core.state.group.GroupOffset;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -103,6 +105,12 @@ public final class QueueCommandMix {
                         List.of(new Source(offset, new Place(partition, offset), 5)),
                         partition.side(SideLogKind.KEPT),
                         batch),
+                new SeekCommand(
+                        queue.group(),
+                        Instant.ofEpochMilli(now),
+                        List.of(new SeekCommand.Target(partition, offset)),
+                        any(random, SeekCommand.Mode.values())),
+                new RedriveCommand(queue, now, Step.IMMEDIATE, Optional.of(List.of(offset)), 1, 3),
                 new RedriveCommand(
                         queue,
                         now,

@@ -26,16 +26,21 @@ public record RedriveCommand(
     /** The operation to perform on the job. Stored by ordinal, so add new constants only at the end. */
     public enum Step {
         START,
-        /** Adds messages to a job that is still in progress in at least one partition. */
+        /** Adds messages to a job that is still in progress in at least one partition, and resumes it at this rate. */
         ADD,
         STOP,
         RESUME,
-        CANCEL
+        CANCEL,
+        /** Like {@link #ADD}, but a partition that has been stopped meanwhile stays stopped. */
+        ADD_TO_RUNNING,
+        ADD_TO_STOPPED,
+        /** Returns the messages to the queue at once, and leaves the rest of the job as it is. */
+        IMMEDIATE
     }
 
     @Override
     public CommandType type() {
-        return CommandType.REDRIVE;
+        return step.compareTo(Step.CANCEL) <= 0 ? CommandType.REDRIVE : CommandType.REDRIVE_MORE;
     }
 
     @Override

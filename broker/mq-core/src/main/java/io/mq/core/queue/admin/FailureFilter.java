@@ -15,8 +15,14 @@ import java.util.stream.Stream;
  * @param reason the exact reason that the consumer gave; the empty string matches messages without a reason
  * @param pattern the exact {@linkplain ReasonPattern pattern} of the reason
  * @param search text that must occur in the payload, key, a header or the reason; empty to match all
+ * @param isWithoutCause whether to match only the messages that were parked without having failed for good
  */
-public record FailureFilter(Optional<Cause> cause, Optional<String> reason, Optional<String> pattern, String search) {
+public record FailureFilter(
+        Optional<Cause> cause,
+        Optional<String> reason,
+        Optional<String> pattern,
+        String search,
+        boolean isWithoutCause) {
     public static final FailureFilter ANY = containing("");
 
     private static final int SEARCH_CHARS_MAX = 256;
@@ -25,6 +31,14 @@ public record FailureFilter(Optional<Cause> cause, Optional<String> reason, Opti
         if (search.length() > SEARCH_CHARS_MAX) {
             throw Bounds.invalid("search", "must have at most " + SEARCH_CHARS_MAX + " characters");
         }
+    }
+
+    public FailureFilter(Optional<Cause> cause, Optional<String> reason, Optional<String> pattern, String search) {
+        this(cause, reason, pattern, search, false);
+    }
+
+    public FailureFilter withoutCause() {
+        return new FailureFilter(Optional.empty(), reason, pattern, search, true);
     }
 
     public static FailureFilter containing(String search) {
@@ -38,7 +52,8 @@ public record FailureFilter(Optional<Cause> cause, Optional<String> reason, Opti
 
     /** Calls the suppliers only if needed, because they may read the disk. */
     boolean admits(Item item, Supplier<String> givenReason, Supplier<Optional<Record>> content) {
-        return (cause.isEmpty() || cause.equals(item.attributes().cause()))
+        return ((cause.isEmpty() && !isWithoutCause)
+                        || cause.equals(item.attributes().cause()))
                 && (!readsText() || admitsText(givenReason.get(), content));
     }
 

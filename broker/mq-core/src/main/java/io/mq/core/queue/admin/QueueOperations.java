@@ -215,33 +215,47 @@ public final class QueueOperations {
                         .orElseThrow(notFound)));
     }
 
+    /** Starts, controls or shows a redrive. A start treats an unfinished redrive as {@link Triage#redrive} does. */
     public CompletableFuture<RedriveProgress> redrive(String topicName, String group, RedriveRequest request) {
-        return redrive(topicName, group, request, false);
+        return context.upToDate(group, topicName).thenCompose(topic -> {
+            RedriveProgress job = progress(topic, group);
+            int perSecond = request.perSecond();
+            Optional<List<MessagePlace>> none = Optional.of(List.of());
+            return switch (request.action()) {
+                case SHOW -> CompletableFuture.completedFuture(job);
+                case START ->
+                    job.remaining() == 0
+                            ? submitRedrive(topic, group, Step.START, request.named(), perSecond)
+                            : triage(topicName, group)
+                                    .redrive(new RedriveSelection(
+                                            request,
+                                            List.of(DeliveryState.DEAD, DeliveryState.PARKED),
+                                            FailureFilter.ANY,
+                                            false))
+                                    .thenApply(RedriveSelection.Result::job);
+                case RESUME ->
+                    submitRedrive(
+                            topic,
+                            group,
+                            perSecond == 0 || job.remaining() == 0 ? Step.RESUME : Step.ADD,
+                            none,
+                            perSecond);
+                case STOP -> submitRedrive(topic, group, Step.STOP, none, 0);
+                case CANCEL -> submitRedrive(topic, group, Step.CANCEL, none, 0);
+            };
+        });
     }
 
-    /**
-     * @param continues if true, a start request adds its messages to the previous redrive job, even if that job has
-     *     finished
-     */
-    CompletableFuture<RedriveProgress> redrive(
-            String topicName, String group, RedriveRequest request, boolean continues) {
-        return context.upToDate(group, topicName)
-                .thenCompose(topic -> submitRedrive(topic, group, request, continues)
-                        .thenApply(steered ->
-                                QueueStatistics.of(context, group, topic).redrive()));
+    RedriveProgress progress(Topic topic, String group) {
+        return context.state().backlogs(group, topic).stream()
+                .map(Backlog::redriveProgress)
+                .reduce(RedriveProgress.NONE, RedriveProgress::plus);
     }
 
-    private CompletableFuture<List<Integer>> submitRedrive(
-            Topic topic, String group, RedriveRequest request, boolean continues) {
-        if (request.action() == RedriveRequest.Action.SHOW) {
-            return CompletableFuture.completedFuture(List.of());
-        }
-        boolean adds = request.action() == RedriveRequest.Action.START
-                && (continues
-                        || QueueStatistics.of(context, group, topic).redrive().remaining() > 0);
-        Step step = adds ? Step.ADD : Step.valueOf(request.action().name());
-        Optional<Map<PartitionId, List<Long>>> selection =
-                Optional.of(byPartition(topic, request.messages())).filter(some -> !some.isEmpty());
+    /** @param messages empty for all dead and parked messages */
+    CompletableFuture<RedriveProgress> submitRedrive(
+            Topic topic, String group, Step step, Optional<List<MessagePlace>> messages, int perSecond) {
+        Optional<Map<PartitionId, List<Long>>> selection = messages.map(some -> byPartition(topic, some));
         Function<QueueId, Optional<List<Long>>> offsets =
                 queue -> selection.map(some -> some.getOrDefault(queue.partition(), List.of()));
         List<Backlog> backlogs = context.state().backlogs(group, topic);
@@ -249,12 +263,15 @@ public final class QueueOperations {
                 .mapToInt(backlog -> backlog.redriveRemainingWith(offsets.apply(backlog.id())))
                 .sum();
         return QueueContext.all(backlogs.stream()
-                .map(Backlog::id)
-                .map(queue -> context.submit(
-                        topic,
-                        queue,
-                        new RedriveCommand(
-                                queue, context.now(), step, offsets.apply(queue), request.perSecond(), jobMessages)))
-                .toList());
+                        .map(Backlog::id)
+                        .filter(queue -> step != Step.IMMEDIATE
+                                || selection.orElseThrow().containsKey(queue.partition()))
+                        .map(queue -> context.submit(
+                                topic,
+                                queue,
+                                new RedriveCommand(
+                                        queue, context.now(), step, offsets.apply(queue), perSecond, jobMessages)))
+                        .toList())
+                .thenApply(remaining -> progress(topic, group));
     }
 }

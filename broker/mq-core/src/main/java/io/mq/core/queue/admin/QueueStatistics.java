@@ -17,7 +17,7 @@ import java.util.Map;
  * The statistics of a queue group in one topic.
  *
  * @param counts the current number of ready, leased, delayed, blocked, parked, prepared and dead messages, and the
- *     cumulative number of done, filtered, expired and removed messages
+ *     cumulative number of done, filtered, expired, removed and skipped messages
  * @param oldestAge the age of the oldest message that is neither done nor dead; zero if there is none
  * @param stateBytes the heap that the group's state uses on each node
  * @param pauses human-readable reasons why partitions are paused; a long list is shortened
@@ -40,8 +40,12 @@ public record QueueStatistics(
             DeliveryState.PREPARED);
 
     /** The final states, whose counts are cumulative since the group started. */
-    public static final List<DeliveryState> FINAL_STATES =
-            List.of(DeliveryState.DONE, DeliveryState.FILTERED, DeliveryState.EXPIRED, DeliveryState.REMOVED);
+    public static final List<DeliveryState> FINAL_STATES = List.of(
+            DeliveryState.DONE,
+            DeliveryState.FILTERED,
+            DeliveryState.EXPIRED,
+            DeliveryState.REMOVED,
+            DeliveryState.SKIPPED);
 
     public long count(DeliveryState state) {
         return counts.getOrDefault(state, 0L);
@@ -84,6 +88,7 @@ public record QueueStatistics(
                 counts.merge(status.deliveryState(), backlog.countMessages(status), Long::sum);
             }
             FINAL_STATES.forEach(end -> counts.put(end, backlog.total(end)));
+            counts.put(DeliveryState.SKIPPED, backlog.countSkips());
             return counts;
         });
     }

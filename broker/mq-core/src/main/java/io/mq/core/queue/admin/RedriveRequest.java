@@ -3,12 +3,13 @@ package io.mq.core.queue.admin;
 import io.mq.core.message.Bounds;
 import io.mq.core.queue.context.QueueContext;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A request to start, control or inspect a redrive, the job that delivers dead and parked messages again.
  *
  * @param messages for a start, the messages to redrive; empty for all that are currently dead or parked
- * @param perSecond for a start, the rate across all partitions; 0 means 1000
+ * @param perSecond the rate across all partitions; 0 means 1000 for a start, and the previous rate for a resumption
  */
 public record RedriveRequest(Action action, List<MessagePlace> messages, int perSecond) {
     public enum Action {
@@ -20,11 +21,23 @@ public record RedriveRequest(Action action, List<MessagePlace> messages, int per
     }
 
     public RedriveRequest {
-        if (action != Action.START && (!messages.isEmpty() || perSecond != 0)) {
-            throw Bounds.invalid("action", "must be start if messages or per_second is set");
+        if (action != Action.START && !messages.isEmpty()) {
+            throw Bounds.invalid("action", "must be start if messages is set");
+        }
+        if (action != Action.START && action != Action.RESUME && perSecond != 0) {
+            throw Bounds.invalid("action", "must be start or resume if per_second is set");
         }
         Bounds.require("messages", messages.size(), 0, QueueContext.MESSAGES_MAX);
-        perSecond = perSecond == 0 ? 1000 : Bounds.require("per_second", perSecond, 1, 100_000);
+        if (perSecond != 0) {
+            Bounds.require("per_second", perSecond, 1, 100_000);
+        } else if (action == Action.START) {
+            perSecond = 1000;
+        }
+    }
+
+    /** Returns empty for all messages. */
+    Optional<List<MessagePlace>> named() {
+        return Optional.of(messages).filter(some -> !some.isEmpty());
     }
 
     public static RedriveRequest of(Action action) {

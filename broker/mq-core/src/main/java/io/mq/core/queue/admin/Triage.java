@@ -3,15 +3,15 @@ package io.mq.core.queue.admin;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.queue.RedriveCommand.Step;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.state.topic.Catalog;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -32,20 +32,13 @@ public final class Triage {
     private final String topic;
     private final String group;
 
-    /** @param ranges the number of messages in each unreadable range, by its first message */
-    private record Selected(List<MessagePlace> messages, Map<MessagePlace, Long> ranges) {
-        void add(MessagePlace place, Item item) {
-            if (item.rangeEnd().isPresent()) {
-                ranges.put(place, item.count());
-            } else {
-                messages.add(place);
-            }
-        }
-
-        long count() {
-            return ranges.values().stream().reduce((long) messages.size(), Long::sum);
-        }
-    }
+    /**
+     * A message, or an unreadable range, that a request selects.
+     *
+     * @param count the number of messages
+     * @param failedAtMillis when the message was parked or became dead
+     */
+    public record Match(MessagePlace place, long count, boolean isRange, DeliveryState state, long failedAtMillis) {}
 
     Triage(QueueContext context, QueueOperations operations, String topic, String group) {
         this.context = context;
@@ -64,79 +57,155 @@ public final class Triage {
                 .thenApply(done -> tally);
     }
 
-    /**
-     * Discards the matching messages and returns their number. A message that changes state meanwhile is not discarded.
-     */
     public CompletableFuture<Integer> discard(DiscardRequest request) {
+        return select(request).thenCompose(matches -> discard(request, matches));
+    }
+
+    /** Returns what a discard takes. Messages that wait in a redrive are taken only if the request names them. */
+    public CompletableFuture<List<Match>> select(DiscardRequest request) {
         return select(List.of(request.state()), request.messages(), request.filter())
-                .thenCompose(selected -> {
-                    int count = saturated(selected.count());
-                    int expected = request.expected().orElse(count);
-                    if (expected != count) {
-                        throw Bounds.invalid(
-                                "expected",
-                                "is %d, but %d match now; nothing was discarded, review the messages again"
-                                        .formatted(expected, count));
-                    }
-                    return request.isDryRun()
-                            ? CompletableFuture.completedFuture(count)
-                            : discard(selected, request.state()).thenApply(Triage::saturated);
-                });
+                .thenApply(matches -> requireCount(request.expected(), matches, "discarded"));
+    }
+
+    /**
+     * Discards selected messages and returns their number. A message that changes state or joins a redrive meanwhile is
+     * not discarded.
+     */
+    public CompletableFuture<Integer> discard(DiscardRequest request, List<Match> matches) {
+        if (request.isDryRun()) {
+            return CompletableFuture.completedFuture(count(matches));
+        }
+        CompletableFuture<Long> discarded = CompletableFuture.completedFuture(0L);
+        for (List<MessagePlace> part : partsOf(matches)) {
+            discarded =
+                    discarded.thenCompose(before -> discardPart(request, part).thenApply(more -> before + more));
+        }
+        for (Match range : matches.stream().filter(Match::isRange).toList()) {
+            discarded = discarded.thenCompose(before -> operations
+                    .discardRange(topic, group, range.place(), range.count())
+                    .thenApply(more -> before + more));
+        }
+        return discarded.thenApply(Triage::saturated);
+    }
+
+    private CompletableFuture<Integer> discardPart(DiscardRequest request, List<MessagePlace> part) {
+        return context.upToDate(group, topic).thenCompose(found -> {
+            List<MessagePlace> places = part.stream()
+                    .filter(place -> request.messages().isPresent() || !waitsInRedrive(found, place))
+                    .toList();
+            return places.isEmpty()
+                    ? CompletableFuture.completedFuture(0)
+                    : operations.discard(topic, group, places, request.state());
+        });
+    }
+
+    private boolean waitsInRedrive(Topic found, MessagePlace place) {
+        return context.state()
+                .backlog(group, found, place.partition())
+                .flatMap(backlog -> backlog.find(place.offset()))
+                .filter(item -> item.attributes().isSelected())
+                .isPresent();
+    }
+
+    public CompletableFuture<RedriveSelection.Result> redrive(RedriveSelection selection) {
+        return select(selection).thenCompose(matches -> redrive(selection, matches));
+    }
+
+    /** Returns what a redrive takes. Messages that already wait in one are taken only if the request names them. */
+    public CompletableFuture<List<Match>> select(RedriveSelection selection) {
+        return select(selection.states(), selection.start().named(), selection.filter())
+                .thenApply(matches -> requireCount(
+                        selection.expected(),
+                        matches.stream().filter(match -> !match.isRange()).toList(),
+                        "redriven"));
+    }
+
+    /**
+     * Redrives selected messages as one job, and completes when the whole selection is durable. An unfinished job is
+     * neither resumed nor sped up. Beside it, the messages return at once if their rate allows that many in a second.
+     * Otherwise they join it, at the lower of both rates.
+     */
+    public CompletableFuture<RedriveSelection.Result> redrive(RedriveSelection selection, List<Match> matches) {
+        int perSecond = selection.start().perSecond();
+        return context.upToDate(group, topic).thenCompose(found -> {
+            RedriveProgress job = operations.progress(found, group);
+            boolean isUnfinished = job.remaining() > 0;
+            boolean isImmediate = isUnfinished
+                    && context.host().hasLevel(FeatureLevels.RELEASE_0_7)
+                    && !matches.isEmpty()
+                    && matches.size() <= Math.min(perSecond, QueueContext.MESSAGES_MAX);
+            int rate = isUnfinished ? Math.min(perSecond, perSecondOfJob(found)) : perSecond;
+            List<List<MessagePlace>> parts = selection.isDryRun() ? List.of() : partsOf(matches);
+            CompletableFuture<RedriveProgress> progress = CompletableFuture.completedFuture(job);
+            for (int i = 0; i < parts.size(); i++) {
+                Optional<List<MessagePlace>> part = Optional.of(parts.get(i));
+                boolean adds = isUnfinished || i > 0;
+                progress = progress.thenCompose(before -> operations.submitRedrive(
+                        found,
+                        group,
+                        isImmediate ? Step.IMMEDIATE : adds ? stepToJoin(before) : Step.START,
+                        part,
+                        rate));
+            }
+            return progress.thenApply(after -> new RedriveSelection.Result(matches.size(), after, isImmediate));
+        });
+    }
+
+    private int perSecondOfJob(Topic found) {
+        double sum = context.state().backlogs(group, found).stream()
+                .mapToDouble(Backlog::redrivePerSecond)
+                .sum();
+        return (int) Math.max(1, Math.round(sum));
+    }
+
+    private Step stepToJoin(RedriveProgress job) {
+        if (job.state() == RedriveProgress.State.STOPPED) {
+            return Step.ADD_TO_STOPPED;
+        }
+        return context.host().hasLevel(FeatureLevels.RELEASE_0_7) ? Step.ADD_TO_RUNNING : Step.ADD;
+    }
+
+    private static List<Match> requireCount(Optional<Integer> expected, List<Match> matches, String verb) {
+        int count = count(matches);
+        if (expected.orElse(count) != count) {
+            throw Bounds.invalid(
+                    "expected",
+                    "is %d, but %d match now; nothing was %s, review the messages again"
+                            .formatted(expected.get(), count, verb));
+        }
+        return matches;
+    }
+
+    private static int count(List<Match> matches) {
+        return saturated(matches.stream().mapToLong(Match::count).sum());
     }
 
     private static int saturated(long count) {
         return (int) Math.min(count, Integer.MAX_VALUE);
     }
 
-    private CompletableFuture<Long> discard(Selected selected, DeliveryState state) {
-        CompletableFuture<Long> discarded = CompletableFuture.completedFuture(0L);
-        for (List<MessagePlace> part : partsOf(selected.messages)) {
-            discarded = discarded.thenCompose(
-                    before -> operations.discard(topic, group, part, state).thenApply(more -> before + more));
-        }
-        for (Map.Entry<MessagePlace, Long> range : selected.ranges.entrySet()) {
-            discarded = discarded.thenCompose(before -> operations
-                    .discardRange(topic, group, range.getKey(), range.getValue())
-                    .thenApply(more -> before + more));
-        }
-        return discarded;
-    }
-
-    /**
-     * Redrives the matching messages as one job, and completes when the whole selection is durable. If none match, the
-     * current job is unchanged.
-     */
-    public CompletableFuture<RedriveSelection.Result> redrive(RedriveSelection selection) {
-        RedriveRequest start = selection.start();
-        Optional<List<MessagePlace>> named = Optional.of(start.messages()).filter(some -> !some.isEmpty());
-        return select(selection.states(), named, selection.filter())
-                .thenApply(Selected::messages)
-                .thenCompose(messages -> redrive(selection.isDryRun() ? List.of() : messages, start.perSecond())
-                        .thenApply(job -> new RedriveSelection.Result(messages.size(), job)));
-    }
-
-    private CompletableFuture<RedriveProgress> redrive(List<MessagePlace> messages, int perSecond) {
-        CompletableFuture<RedriveProgress> progress =
-                operations.redrive(topic, group, RedriveRequest.of(RedriveRequest.Action.SHOW));
-        List<List<MessagePlace>> parts = partsOf(messages);
-        for (int i = 0; i < parts.size(); i++) {
-            RedriveRequest request = new RedriveRequest(RedriveRequest.Action.START, parts.get(i), perSecond);
-            boolean continues = i > 0;
-            progress = progress.thenCompose(before -> operations.redrive(topic, group, request, continues));
-        }
-        return progress;
-    }
-
-    private static List<List<MessagePlace>> partsOf(List<MessagePlace> messages) {
+    /** Divides the messages into parts that fit a command, and leaves out the ranges. */
+    private static List<List<MessagePlace>> partsOf(List<Match> matches) {
+        List<MessagePlace> messages = matches.stream()
+                .filter(match -> !match.isRange())
+                .map(Match::place)
+                .toList();
         return IntStream.iterate(0, from -> from < messages.size(), from -> from + QueueContext.MESSAGES_MAX)
                 .mapToObj(from -> messages.subList(from, Math.min(messages.size(), from + QueueContext.MESSAGES_MAX)))
                 .toList();
     }
 
-    private CompletableFuture<Selected> select(
+    private CompletableFuture<List<Match>> select(
             List<DeliveryState> states, Optional<List<MessagePlace>> named, FailureFilter filter) {
-        Selected selected = new Selected(new ArrayList<>(), new LinkedHashMap<>());
-        return visit(states, named, filter, selected::add).thenApply(done -> selected);
+        List<Match> matches = new ArrayList<>();
+        return visit(states, named, filter, (place, item) -> {
+                    if (named.isPresent() || !item.attributes().isSelected()) {
+                        DeliveryState state = item.status().deliveryState();
+                        matches.add(
+                                new Match(place, item.count(), item.rangeEnd().isPresent(), state, item.time()));
+                    }
+                })
+                .thenApply(done -> matches);
     }
 
     private CompletableFuture<Void> visit(

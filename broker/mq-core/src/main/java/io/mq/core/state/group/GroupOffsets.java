@@ -11,6 +11,7 @@ import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.command.group.SeekCommand.Target;
+import io.mq.core.command.group.SeekEffect;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.DeleteSettledCommand.Skip;
@@ -80,6 +81,9 @@ public final class GroupOffsets implements StatePart {
     public interface QueueListener {
 
         void onSeek(QueueId queue, long offset);
+
+        /** Applies a seek of a queue group that has an offset in the partition, and updates that offset. */
+        SeekEffect seek(QueueId queue, long offset, SeekCommand.Mode mode, long now);
 
         /** Called when the group's offset in the partition is deleted. */
         void forget(QueueId queue);
@@ -245,6 +249,11 @@ public final class GroupOffsets implements StatePart {
 
     private List<Sought> seek(SeekCommand command) {
         command.targets().forEach(target -> requireInRange(target.partition(), target.offset()));
+        if (command.mode() != SeekCommand.Mode.MOVE) {
+            return command.targets().stream()
+                    .map(target -> seekQueue(command, target))
+                    .toList();
+        }
         transactions.dropConsumption(
                 command.group(),
                 command.targets().stream().map(Target::partition).collect(Collectors.toSet())::contains);
@@ -263,6 +272,21 @@ public final class GroupOffsets implements StatePart {
             listener.get().groupMoved(command.group(), target.partition(), target.offset());
         }
         return sought;
+    }
+
+    /** Prepared acks stay in their transactions, whose decision ignores the messages that the seek takes away. */
+    private Sought seekQueue(SeekCommand command, Target target) {
+        QueueId queue = new QueueId(command.group(), target.partition());
+        Optional<Long> before = find(queue.group(), queue.partition()).map(GroupOffset::offset);
+        change(new GroupOffset(
+                queue.group(), queue.partition(), before.orElse(target.offset()), "", command.soughtAt()));
+        SeekEffect effect = backlogs.get()
+                .seek(queue, target.offset(), command.mode(), command.soughtAt().toEpochMilli());
+        return new Sought(
+                target.partition().partition(),
+                before.map(OptionalLong::of).orElse(OptionalLong.empty()),
+                target.offset(),
+                effect);
     }
 
     /**

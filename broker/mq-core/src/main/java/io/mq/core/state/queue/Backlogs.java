@@ -6,6 +6,8 @@ import io.mq.core.backlog.Footprint;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.group.SeekEffect;
 import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.CopyMessagesCommand;
@@ -267,6 +269,13 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
             backlog.seek(offset);
             truncate(backlog, queue.partition(), logs.require(queue.partition()).start());
         }
+    }
+
+    @Override
+    @StateMachineOnly
+    public SeekEffect seek(QueueId queue, long offset, SeekCommand.Mode mode, long now) {
+        long logStart = logs.require(queue.partition()).start();
+        return change(queue, now, backlog -> backlog.seek(offset, mode, logStart));
     }
 
     @Override
