@@ -95,19 +95,30 @@ final class Transitions {
         if (slot.status != Status.LEASED && slot.expiresAt() <= now) {
             end(slot, DeliveryState.EXPIRED);
         } else if (slot.status == Status.LEASED) {
-            expireLease(slot, now, retries);
+            expireLease(slot, slot.attributes().reason(), now, retries);
         } else {
             order.queueUp(slot);
         }
     }
 
-    private void expireLease(Slot slot, long now, RetryPolicy retries) {
+    /**
+     * An expired lease suggests a dead worker, so another may take over at once. The time limit ends the attempt of a
+     * live worker, which probably waits for something that is down, so the retry backs off as after a nack.
+     */
+    private void expireLease(Slot slot, String reason, long now, RetryPolicy retries) {
         Cause cause = leaseTimes.expire(slot);
         if (++slot.attempts >= retries.maxAttempts()) {
-            failPermanently(slot, cause, slot.attributes().reason(), now, retries);
+            failPermanently(slot, cause, reason, now, retries);
+        } else if (cause == Cause.TIME_LIMIT && level >= FeatureLevels.RELEASE_0_7) {
+            order.move(slot, Status.DELAYED, now + backoffMillis(slot, retries));
         } else {
             order.queueUp(slot);
         }
+    }
+
+    private static long backoffMillis(Slot slot, RetryPolicy retries) {
+        long jitterSeed = slot.hold.lease().id() + slot.offset * 7919;
+        return retries.backoffMillis(slot.attempts, jitterSeed);
     }
 
     Optional<DeliveryState> settle(MessageSettlement settlement, long now, RetryPolicy retries) {
@@ -117,8 +128,11 @@ final class Transitions {
         }
         Slot slot = slots.find(settlement.offset());
         if (slot != null && isPastTimeLimit(settlement, slot, now)) {
+            if (settlement.action() == SettlementAction.NACK && level >= FeatureLevels.RELEASE_0_7) {
+                return nackAfterTimeLimit(settlement, slot, now, retries);
+            }
             if (slot.status == Status.LEASED) {
-                expireLease(slot, now, retries);
+                expireLease(slot, slot.attributes().reason(), now, retries);
             }
             return Optional.empty();
         }
@@ -136,6 +150,25 @@ final class Transitions {
         return slot.hasLease(settlement.leaseId())
                 && now >= slot.hold.lease().deadline()
                 && TIME_LIMITED.contains(settlement.action());
+    }
+
+    /** Takes the reason and the delay from a handler that the time limit has stopped. The attempt counts only once. */
+    private Optional<DeliveryState> nackAfterTimeLimit(
+            MessageSettlement nack, Slot slot, long now, RetryPolicy retries) {
+        if (slot.status == Status.LEASED) {
+            expireLease(slot, nack.reason(), now, retries);
+        } else if (slot.status == Status.PREPARED || !slot.hold.lease().isEndedByTimeLimit()) {
+            return Optional.empty();
+        }
+        if (!slot.status.isParkedOrDead()) {
+            long backoffEnd = slot.status == Status.DELAYED ? slot.time : now;
+            long until = nack.delay().map(delay -> now + delay.toMillis()).orElse(backoffEnd);
+            // As after any expiry, the lease stays, so that the next lease isolates a poison message.
+            Slot.Hold hold = slot.hold;
+            setAside(slot, Status.DELAYED, until, Optional.empty(), nack.reason());
+            slots.hold(slot, hold);
+        }
+        return Optional.of(slot.status.deliveryState());
     }
 
     private boolean dropsPartOfRange(MessageSettlement settlement) {
@@ -211,7 +244,7 @@ final class Transitions {
         slotOf(ack).ifPresent(slot -> {
             // A waiting message has a lease only if that lease has expired, which used an attempt. A rollback would
             // count the same delivery again.
-            if (level >= FeatureLevels.RELEASE_0_5 && (slot.status == Status.READY || slot.status == Status.BLOCKED)) {
+            if (level >= FeatureLevels.RELEASE_0_5 && slot.status != Status.LEASED && slot.status != Status.PREPARED) {
                 slot.attempts--;
             }
             order.prepare(slot, now);
@@ -238,11 +271,7 @@ final class Transitions {
         if (++slot.attempts >= retries.maxAttempts()) {
             return failPermanently(slot, Cause.ATTEMPTS_EXHAUSTED, settlement.reason(), now, retries);
         }
-        long jitterSeed = settlement.leaseId() + slot.offset * 7919;
-        long delay = settlement
-                .delay()
-                .map(Duration::toMillis)
-                .orElseGet(() -> retries.backoffMillis(slot.attempts, jitterSeed));
+        long delay = settlement.delay().map(Duration::toMillis).orElseGet(() -> backoffMillis(slot, retries));
         setAside(slot, Status.DELAYED, now + delay, Optional.empty(), settlement.reason());
         return delay == 0 ? release(slot) : DeliveryState.DELAYED;
     }

@@ -13,6 +13,7 @@ import io.mq.core.queue.lease.LeasedBatch;
 import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.queue.lease.WorkRequest;
 import io.mq.core.queue.lease.Worker;
+import io.mq.core.queue.settle.Settlement;
 import io.mq.core.queue.settle.Settlement.Action;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,6 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class LeasesTest extends QueueFixture {
@@ -167,10 +170,11 @@ class LeasesTest extends QueueFixture {
         assertThat(renews(job)).isTrue();
         restartAfter(15);
 
-        awaitCount(DeliveryState.READY, 1);
+        awaitCount(DeliveryState.DELAYED, 1);
         assertThat(renews(job)).isFalse();
         assertThat(explain(0).text()).contains("the time limit ended the attempt of 'w'");
 
+        pass(2);
         job = receive(1);
         pass(25);
         assertThat(renews(job)).isTrue();
@@ -179,6 +183,56 @@ class LeasesTest extends QueueFixture {
         restartAfter(0);
         assertThat(explain(0).cause()).contains(Cause.TIME_LIMIT);
         assertThat(statistics().attemptsEndedByTimeLimit()).isEqualTo(2);
+    }
+
+    private List<LeasedMessage> receiveWithTimeLimit() {
+        set(GroupSetting.TIME_LIMIT, Duration.ofSeconds(2));
+        set(GroupSetting.BACKOFF, Duration.ofSeconds(10));
+        return receive(1);
+    }
+
+    @Test
+    void retryAfterTheTimeLimitWaitsForTheBackoff() throws IOException {
+        List<LeasedMessage> job = receiveWithTimeLimit();
+        pass(2);
+        awaitCount(DeliveryState.DELAYED, 1);
+        assertThat(settle(job, Action.NACK).get(0).state()).contains(DeliveryState.DELAYED);
+
+        restartAfter(7);
+        assertThat(receive(1)).isEmpty();
+        pass(5);
+        assertThat(receive(1)).extracting(LeasedMessage::attempt).containsExactly(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 20})
+    void handlerThatTheTimeLimitStoppedChoosesItsDelay(int secondsLate) {
+        List<LeasedMessage> job = receiveWithTimeLimit();
+        pass(2);
+        if (secondsLate > 0) {
+            awaitCount(DeliveryState.DELAYED, 1);
+            pass(secondsLate);
+        }
+
+        var nack = new Settlement(job.get(0).token(), Action.NACK, Optional.of(Duration.ofMinutes(1)), "store is down");
+        assertThat(queues().settle(TOPIC, GROUP, List.of(nack)).join().get(0).state())
+                .contains(DeliveryState.DELAYED);
+
+        assertThat(explain(0).reason()).isEqualTo("store is down");
+        pass(59);
+        assertThat(receive(1)).isEmpty();
+        pass(1);
+        assertThat(receive(1)).extracting(LeasedMessage::attempt).containsExactly(2);
+        assertThat(settle(job, Action.NACK).get(0).failure()).isPresent();
+    }
+
+    @Test
+    void lateAckCompletesJobThatWaitsAfterItsTimeLimit() {
+        List<LeasedMessage> job = receiveWithTimeLimit();
+        pass(2);
+        awaitCount(DeliveryState.DELAYED, 1);
+
+        assertThat(settle(job, Action.ACK).get(0).state()).contains(DeliveryState.DONE);
     }
 
     @Test

@@ -98,7 +98,8 @@ final class QueueModel {
         Message message = messages.get(offset);
         message.deadline = message.until == message.deadline ? 0 : message.deadline;
         takeBackAfter(offset);
-        fail(message, DeliveryState.READY);
+        // The model's backoff is 0, so this delay ends when time next passes.
+        fail(message, isNewestLevel && message.deadline == 0 ? DeliveryState.DELAYED : DeliveryState.READY);
     }
 
     /** The model's leases are short, so each gets the minimum of five seconds. */
@@ -165,7 +166,11 @@ final class QueueModel {
     boolean settle(MessageSettlement settlement, long now) {
         int offset = (int) settlement.offset();
         Message message = messages.get(offset);
-        if (message.state == DeliveryState.PREPARED || !applies(settlement, message)) {
+        boolean isLateNack = isNewestLevel
+                && settlement.action() == SettlementAction.NACK
+                && message.leaseId == settlement.leaseId()
+                && (message.state == DeliveryState.LEASED ? now >= message.deadline : message.deadline == 0);
+        if (message.state == DeliveryState.PREPARED || !(isLateNack || applies(settlement, message))) {
             return false;
         }
         boolean isRenewal =
@@ -174,7 +179,14 @@ final class QueueModel {
             if (message.state == DeliveryState.LEASED) {
                 expire(offset);
             }
-            return false;
+            if (!isLateNack) {
+                return false;
+            }
+            if (message.leaseId != 0) {
+                message.state = DeliveryState.DELAYED;
+                message.until = now + settlement.delay().orElseThrow().toMillis();
+            }
+            return true;
         }
         if (message.state == DeliveryState.LEASED && settlement.action() != SettlementAction.ACK && !isRenewal) {
             takeBackAfter(offset);
@@ -228,7 +240,7 @@ final class QueueModel {
     }
 
     void prepare(int offset) {
-        if (isNewestLevel && messages.get(offset).state == DeliveryState.READY) {
+        if (isNewestLevel && messages.get(offset).state != DeliveryState.LEASED) {
             // The lease has expired, and one delivery uses only one attempt.
             messages.get(offset).attempts--;
         }

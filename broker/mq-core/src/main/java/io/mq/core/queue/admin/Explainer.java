@@ -230,7 +230,12 @@ final class Explainer {
                                 .map(lease -> " The time limit ends the attempt at %s."
                                         .formatted(Instant.ofEpochMilli(lease.deadline())))
                                 .orElse("");
-            case DELAYED -> "The message is delayed until %s, for %s.".formatted(time, attempt);
+            case DELAYED ->
+                "The message is delayed until %s, for %s%s."
+                        .formatted(
+                                time,
+                                attempt,
+                                item.lease().map(Explainer::expiry).orElse(""));
             case BLOCKED ->
                 "The message is blocked by offset %d, which has the same key and is %s."
                         .formatted(
