@@ -111,6 +111,8 @@ final class History {
     }
 
     void replayFrom(long offset) {
+        // The number of replays is stored only with that count.
+        startCountingSkips();
         replays++;
         forgetFrom(offset);
     }
