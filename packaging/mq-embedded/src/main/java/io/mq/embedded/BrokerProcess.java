@@ -77,6 +77,7 @@ final class BrokerProcess {
     }
 
     private static void serve(EmbeddedBroker broker) throws IOException {
+        Runtime.getRuntime().addShutdownHook(new Thread(broker::close, "mq-embedded-close"));
         System.out.println(status(broker));
         if (hasNoInput()) {
             // The thread that watches the parent keeps the JVM alive.

@@ -34,7 +34,6 @@ public final class EmbeddedBroker implements AutoCloseable {
     private static final String DATA_DIRECTORY = "mq.data-dir";
 
     private final Node node = BrokerClassLoader.newNode();
-    private final Thread shutdownHook = new Thread(this::close, "mq-embedded-shutdown");
     private boolean isClosed;
 
     private interface Operation {
@@ -122,7 +121,10 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
     }
 
-    /** Stops the broker, and deletes its temporary directory. Idempotent. The JVM's shutdown also calls this. */
+    /**
+     * Stops the broker, and deletes its temporary directory. Idempotent. A broker that is not closed keeps serving while
+     * the JVM's shutdown hooks run, and its temporary directory is deleted after them.
+     */
     @Override
     public synchronized void close() {
         if (isClosed) {
@@ -132,11 +134,6 @@ public final class EmbeddedBroker implements AutoCloseable {
             run("close", node::close);
         } finally {
             isClosed = true;
-            try {
-                Runtime.getRuntime().removeShutdownHook(shutdownHook);
-            } catch (IllegalStateException e) {
-                // The JVM is already shutting down.
-            }
         }
     }
 
@@ -198,7 +195,6 @@ public final class EmbeddedBroker implements AutoCloseable {
         public EmbeddedBroker start() {
             initializeJdk();
             EmbeddedBroker broker = new EmbeddedBroker();
-            Runtime.getRuntime().addShutdownHook(broker.shutdownHook);
             try {
                 broker.run("start", () -> broker.node.start(Map.copyOf(settings)));
                 return broker;

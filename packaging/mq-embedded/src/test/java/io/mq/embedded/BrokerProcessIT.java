@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.client.Message;
+import io.mq.client.MqClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,5 +94,40 @@ class BrokerProcessIT {
                 .contains("mq.topic.retention=soon");
         assertThat(shell.waitFor()).isOne();
         assertThat(temporary).isEmptyDirectory();
+    }
+
+    @Test
+    void unclosedBrokerOutlastsTheApplicationsShutdownHookAndLeavesNoFile() throws Exception {
+        Process application = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Djava.io.tmpdir=" + temporary,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        PublishesAtExit.class.getName())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+
+        assertThat(application.inputReader(UTF_8).lines()).containsExactly("stored at 0");
+        assertThat(application.waitFor()).isZero();
+        assertThat(temporary).isEmptyDirectory();
+    }
+
+    static final class PublishesAtExit {
+        public static void main(String[] arguments) {
+            EmbeddedBroker broker = EmbeddedBroker.start();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                try (MqClient client =
+                        MqClient.forAddresses(List.of(broker.grpcAddress())).build()) {
+                    client.admin().createTopic("late", 1).join();
+                    System.out.println("stored at "
+                            + client.producer("late")
+                                    .send(Message.of("goodbye"))
+                                    .join()
+                                    .offset());
+                }
+            }));
+            System.exit(0);
+        }
     }
 }

@@ -34,7 +34,7 @@ public record BrokerPlatform(
         return real(new NioDisk(), listener);
     }
 
-    public static BrokerPlatform real(NioDisk disk, BrokerListener listener) {
+    public static BrokerPlatform real(Disk disk, BrokerListener listener) {
         return new BrokerPlatform(
                 disk,
                 InstantSource.system(),

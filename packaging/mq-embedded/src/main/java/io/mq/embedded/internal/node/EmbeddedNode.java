@@ -12,6 +12,7 @@ import io.mq.core.config.NodeSettings;
 import io.mq.core.config.SnapshotSettings;
 import io.mq.core.config.StoreSettings;
 import io.mq.core.error.StartupException;
+import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.queue.Queues;
 import io.mq.core.session.auth.ExternalUsers;
@@ -61,8 +62,10 @@ public final class EmbeddedNode implements Node {
     /** How far the broker's clock is ahead. The monotonic clock is not moved, because connections would time out. */
     private volatile Duration offset = Duration.ZERO;
 
-    /** Null if the settings name a data directory. */
+    /** Null if the settings name a data directory, like the next field. */
     private Path temporaryDirectory;
+
+    private ExitCleanup exitCleanup;
 
     private CheckpointStore heapStore = new HeapCheckpointStore(StateImage.EMPTY);
 
@@ -81,7 +84,8 @@ public final class EmbeddedNode implements Node {
         settings.put(StoreSettings.URL.key(), "");
         settings.put(SnapshotSettings.INTERVAL.key(), "");
         if (!given.containsKey(NodeSettings.DATA_DIR.key())) {
-            temporaryDirectory = Files.createTempDirectory("mq-embedded-");
+            temporaryDirectory = Files.createTempDirectory("mq-embedded-").toRealPath();
+            exitCleanup = new ExitCleanup(temporaryDirectory);
             settings.put(NodeSettings.DATA_DIR.key(), temporaryDirectory.toString());
         }
         settings.putAll(given);
@@ -122,7 +126,7 @@ public final class EmbeddedNode implements Node {
 
     private Broker openBroker(BrokerConfig config, BrokerMetrics metrics) {
         boolean isTemporary = temporaryDirectory != null;
-        NioDisk disk = isTemporary ? NioDisk.withoutFsync() : new NioDisk();
+        Disk disk = isTemporary ? exitCleanup.disk() : new NioDisk();
         ClusterIdentity.requireNone(disk, config.dataDirectory());
         return Broker.open(
                 config,
@@ -235,6 +239,9 @@ public final class EmbeddedNode implements Node {
         SharedLibraries.release();
         if (temporaryDirectory != null) {
             new NioDisk().deleteTree(temporaryDirectory);
+        }
+        if (exitCleanup != null) {
+            exitCleanup.close();
         }
     }
 }
