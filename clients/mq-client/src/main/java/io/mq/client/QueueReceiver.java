@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * A member of a queue group from which the application pulls messages. Open one with {@link MqClient#receiver}.
@@ -73,8 +74,18 @@ public final class QueueReceiver implements AutoCloseable {
      * @throws MqException if the receiver has failed
      */
     public Optional<LeasedMessage> poll(Duration atMost) {
+        return poll(atMost, () -> true);
+    }
+
+    /**
+     * Like {@link #poll(Duration)}, but stops waiting if the condition is false at the start, or after a concurrent
+     * {@link #releasePrefetched}.
+     *
+     * @hidden for internal use only
+     */
+    public Optional<LeasedMessage> poll(Duration atMost, BooleanSupplier isWanted) {
         connection.loop().requireOtherThread("poll");
-        return traced(session.poll(atMost));
+        return traced(session.poll(atMost, isWanted));
     }
 
     /**

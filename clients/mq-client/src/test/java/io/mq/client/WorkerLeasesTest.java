@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the lease rules against a scripted server. The token {@code 7#2} is the second attempt at offset 7. */
@@ -47,6 +48,7 @@ class WorkerLeasesTest {
     private static final Logger HOLDS = Logger.getLogger(QueueWorker.class.getName() + ".holds");
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<String> nackDelays = new CopyOnWriteArrayList<>();
     private final List<String> results = new CopyOnWriteArrayList<>();
     private final List<Object> holds = new CopyOnWriteArrayList<>();
     private final List<LeasedMessage> started = new CopyOnWriteArrayList<>();
@@ -247,6 +249,48 @@ class WorkerLeasesTest {
         awaitRequests("NACK " + tokenOf(started.get(0)));
         awaitRequests("ACK 1#1");
         assertThat(flags).containsExactly(true, true, false, false);
+        assertThat(nackDelays).containsExactly("backoff");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, NACK", "50, NACK", "60, RELEASE"})
+    @Tag("slow")
+    void delayThatIsRequestedAfterTheTimeLimitIsSentUnlessItWouldEndTheJob(int joinedAttempt, String action) {
+        maxAttempts = 60;
+        worker = client.worker(config().concurrency(2).prefetch(2).build(), message -> {
+            started.add(message);
+            returns.acquireUninterruptibly();
+            throw SettleException.nack(HOUR, "later");
+        });
+        startJobWithTimeLimit();
+        eventually(() -> assertThat(started.get(0).isLeaseLost()).isTrue());
+        if (joinedAttempt > 0) {
+            requests.clear();
+            send(leased(joinedAttempt, 0));
+            awaitRequests("credit 1");
+        }
+
+        returns.release();
+
+        awaitRequests(action + " " + (joinedAttempt > 0 ? "0#" + joinedAttempt : tokenOf(started.get(0))));
+        assertThat(nackDelays).isEqualTo(action.equals("NACK") ? List.of("PT1H") : List.of());
+    }
+
+    @Test
+    @Tag("slow")
+    void rollbackAfterTheTimeLimitKeepsTheBackoff() {
+        QueueReceiver receiver = client.receiver(ReceiverConfig.group("g", "t").build());
+        // A busy machine may not poll the message within a tenth of the limit.
+        for (int attempt = 1; started.isEmpty(); attempt++) {
+            receiver.pollBuffered().ifPresent(started::add);
+            send(leased(attempt, 0).setTimeLimit(Times.toProto(Duration.ofSeconds(attempt))));
+            receiver.poll(Duration.ofSeconds(1)).ifPresent(started::add);
+        }
+        eventually(() -> assertThat(started.get(0).isLeaseLost()).isTrue());
+
+        receiver.redeliver(List.of(started.get(0)));
+
+        eventually(() -> assertThat(nackDelays).containsExactly("backoff"));
     }
 
     @Test
@@ -510,6 +554,10 @@ class WorkerLeasesTest {
     }
 
     private SettleResult.Builder settle(Settlement settlement) {
+        if (settlement.getAction() == Settlement.Action.NACK) {
+            nackDelays.add(
+                    settlement.hasDelay() ? Times.of(settlement.getDelay()).toString() : "backoff");
+        }
         requests.add(settlement.getAction() + " " + settlement.getToken());
         SettleResult.Builder result = SettleResult.newBuilder().setToken(settlement.getToken());
         return refusedTokens.contains(settlement.getToken())

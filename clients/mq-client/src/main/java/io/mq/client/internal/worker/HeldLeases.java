@@ -59,7 +59,8 @@ final class HeldLeases implements Settler.Owner {
                 leased.hasShared() ? leased.getShared() : null,
                 Times.of(leased.getLease()),
                 arrivedNanos,
-                Times.of(leased.getTimeLimit()).toNanos());
+                Times.of(leased.getTimeLimit()).toNanos(),
+                leased.getMaxAttempts());
         List<Lease> received = new ArrayList<>(leased.getMessagesCount());
         Timestamp timestamp = Timestamp.getDefaultInstance();
         for (io.mq.proto.Message message : leased.getMessagesList()) {

@@ -1,6 +1,7 @@
 package io.mq.client.internal.worker;
 
 import io.mq.client.SettleException;
+import io.mq.client.internal.support.Times;
 import io.mq.proto.Settlement;
 import io.mq.proto.Settlement.Action;
 import java.time.Duration;
@@ -12,9 +13,8 @@ import java.time.Duration;
  */
 final class Job {
 
-    private static final Settlement TIMED_OUT = SettleException.nack(
-                    Duration.ZERO, "the handler reached the time limit")
-            .settlement();
+    private static final Settlement TIMED_OUT =
+            SettleException.nack("the handler reached the time limit").settlement();
     private static final Settlement LOST =
             SettleException.nack(Duration.ZERO, "the handler lost its lease").settlement();
 
@@ -110,13 +110,18 @@ final class Job {
         if (!hasNoticedLoss || outcome.getAction() == Action.REJECT || outcome.getAction() == Action.PARK) {
             return outcome;
         }
-        // If a redelivery has joined, the end of the first lease has already counted this attempt.
+        // If a redelivery has joined, the end of the first lease has already counted this attempt. A release cannot
+        // carry a delay, so honouring one costs the redelivery's attempt, which must not be the last.
         if (joined != null) {
-            return HeldLeases.RELEASE;
+            return asksToWait(outcome) && !joined.isLastAttempt() ? outcome : HeldLeases.RELEASE;
         }
         if (first.response.isOverTimeLimit(System.nanoTime())) {
-            return TIMED_OUT;
+            return outcome.hasDelay() ? outcome : TIMED_OUT;
         }
         return outcome.getAction() == Action.ACK ? LOST : outcome;
+    }
+
+    private static boolean asksToWait(Settlement outcome) {
+        return !Times.of(outcome.getDelay()).isZero();
     }
 }

@@ -46,9 +46,15 @@ public final class Lease {
      * @param shared null unless the response is compact
      * @param arrivedNanos the earliest time at which the response may have reached the socket
      * @param timeLimitNanos 0 if the group has no time limit
+     * @param maxAttempts the group's setting, or 0 if the response does not state it
      */
     record Response(
-            long firstNumber, SharedFields shared, Duration leaseDuration, long arrivedNanos, long timeLimitNanos) {
+            long firstNumber,
+            SharedFields shared,
+            Duration leaseDuration,
+            long arrivedNanos,
+            long timeLimitNanos,
+            int maxAttempts) {
 
         boolean hasTimeLimit() {
             return timeLimitNanos > 0;
@@ -168,11 +174,24 @@ public final class Lease {
         failureReason = FailureReasons.of(failure);
     }
 
-    /** Gives a nack the recorded failure as its reason, if there is one. */
-    Settlement withFailureReason(Settlement nack) {
-        return failureReason == null
-                ? nack
-                : nack.toBuilder().setReason(failureReason).build();
+    /**
+     * Adapts a receiver's nack for a rollback. It gets the recorded failure as its reason, if there is one. After the time
+     * limit, a delay of zero must not cancel the group's backoff.
+     */
+    Settlement adapt(Settlement redelivery) {
+        Settlement.Builder nack = redelivery.toBuilder();
+        if (failureReason != null) {
+            nack.setReason(failureReason);
+        }
+        if (response.isOverTimeLimit(System.nanoTime())
+                && Times.of(nack.getDelay()).isZero()) {
+            nack.clearDelay();
+        }
+        return nack.build();
+    }
+
+    boolean isLastAttempt() {
+        return response.maxAttempts > 0 && message.attempt() >= response.maxAttempts;
     }
 
     /** Returns the request to send for this lease: its settlement if there is one, and otherwise a renewal. */

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -68,14 +69,15 @@ final class PrefetchBuffer {
      * Removes the oldest message. Returns null if there is none when the time is up, the given drain completes, the
      * receiver closes or the thread is interrupted.
      *
+     * @param isWanted checked before each wait, and after {@link #cancelDemand}. False ends the call without demand.
      * @throws MqException if the receiver has failed
      */
-    synchronized Lease take(long untilNanos, long drain) {
+    synchronized Lease take(long untilNanos, long drain, BooleanSupplier isWanted) {
         while (entries.isEmpty()) {
             if (failure != null) {
                 throw failure;
             }
-            if (isStopped || drainsCompleted >= drain) {
+            if (isStopped || drainsCompleted >= drain || !isWanted.getAsBoolean()) {
                 return null;
             }
             hasNewDemand |= drain == NO_DRAIN;

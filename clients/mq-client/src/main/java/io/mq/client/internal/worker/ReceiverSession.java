@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -112,30 +113,34 @@ public final class ReceiverSession extends WorkerSession {
         return init;
     }
 
-    /** Returns the next message, or null if none arrives in time and a drain brings none either. */
-    public LeasedMessage poll(Duration atMost) {
+    /**
+     * Returns the next message, or null if none arrives in time and a drain brings none either.
+     *
+     * @param isWanted see {@link PrefetchBuffer#take}
+     */
+    public LeasedMessage poll(Duration atMost, BooleanSupplier isWanted) {
         long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(atMost));
         if (mayBeIsolated && nanos > 0 && !buffer.isReady()) {
             // After a consumer's crash, the server delays further messages until a drain shows that this one is idle.
             buffer.requestDrain();
         }
-        LeasedMessage message = take(nanos, PrefetchBuffer.NO_DRAIN);
-        return message != null
+        LeasedMessage message = take(nanos, PrefetchBuffer.NO_DRAIN, isWanted);
+        return message != null || !isWanted.getAsBoolean()
                 ? message
-                : take((nanos == 0 ? connection.deadline() : DRAIN_GRACE).toNanos(), buffer.requestDrain());
+                : take((nanos == 0 ? connection.deadline() : DRAIN_GRACE).toNanos(), buffer.requestDrain(), isWanted);
     }
 
     /** Returns the next prefetched message, or null. */
     public LeasedMessage pollBuffered() {
-        return take(0, PrefetchBuffer.NO_DRAIN);
+        return take(0, PrefetchBuffer.NO_DRAIN, () -> true);
     }
 
-    private LeasedMessage take(long nanos, long untilDrain) {
+    private LeasedMessage take(long nanos, long untilDrain, BooleanSupplier isWanted) {
         long until = System.nanoTime() + nanos;
-        Lease lease = buffer.take(until, untilDrain);
+        Lease lease = buffer.take(until, untilDrain, isWanted);
         while (lease != null && !lease.tryStart(System.nanoTime())) {
             rewind(() -> {});
-            lease = buffer.take(until, untilDrain);
+            lease = buffer.take(until, untilDrain, isWanted);
         }
         return lease == null ? null : lease.message;
     }
@@ -203,9 +208,7 @@ public final class ReceiverSession extends WorkerSession {
     }
 
     private void nack(List<Lease> polled) {
-        polled.stream()
-                .filter(leases::isUnsettled)
-                .forEach(lease -> leases.settle(lease, lease.withFailureReason(redelivery)));
+        polled.stream().filter(leases::isUnsettled).forEach(lease -> leases.settle(lease, lease.adapt(redelivery)));
     }
 
     public void releasePrefetched() {
@@ -327,8 +330,8 @@ public final class ReceiverSession extends WorkerSession {
         rewind(() -> {
             unsettled.stream()
                     .filter(leases::isUnsettled)
-                    .forEach(lease ->
-                            leases.settle(lease, lease.message.attempt() == 1 ? redelivery : HeldLeases.RELEASE));
+                    .forEach(lease -> leases.settle(
+                            lease, lease.message.attempt() == 1 ? lease.adapt(redelivery) : HeldLeases.RELEASE));
             pauses++;
             ClientLoop.Timer unused = connection.loop().after(PAUSE_AFTER_REFUSAL, () -> {
                 pauses--;

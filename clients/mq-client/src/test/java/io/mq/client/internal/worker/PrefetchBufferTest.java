@@ -10,7 +10,7 @@ class PrefetchBufferTest {
     @Test
     void drainEndsOnlyTheDemandOfEarlierPolls() {
         long drain = withoutPrefetch.requestDrain();
-        withoutPrefetch.take(System.nanoTime(), PrefetchBuffer.NO_DRAIN);
+        withoutPrefetch.take(System.nanoTime(), PrefetchBuffer.NO_DRAIN, () -> true);
         withoutPrefetch.drained(drain);
         assertThat(withoutPrefetch.takeCredit()).isNotNull();
 

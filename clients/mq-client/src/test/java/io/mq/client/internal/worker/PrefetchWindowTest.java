@@ -17,7 +17,7 @@ class PrefetchWindowTest {
     private void open(ReceiverConfig.Builder builder) {
         ReceiverConfig built = builder.build();
         buffer = new PrefetchBuffer(built.prefetch(), built.prefetchMax(), built.prefetchBytes(), () -> {});
-        buffer.take(System.nanoTime(), PrefetchBuffer.NO_DRAIN);
+        buffer.take(System.nanoTime(), PrefetchBuffer.NO_DRAIN, () -> true);
     }
 
     /** Polls from a server that uses all credit at once, and returns the highest number of buffered messages. */
@@ -36,7 +36,7 @@ class PrefetchWindowTest {
             creditBytes -= (long) count * size;
             buffered += count;
             highest = Math.max(highest, buffered);
-            buffer.take(System.nanoTime(), PrefetchBuffer.NO_DRAIN);
+            buffer.take(System.nanoTime(), PrefetchBuffer.NO_DRAIN, () -> true);
             assertThat(--buffered).as("the buffer never drains").isPositive();
         }
         return highest;

@@ -18,6 +18,9 @@ final class DeliveryMonitor {
     /** Counts the signals, so that a thread notices one that came before it began to wait. */
     private volatile long signals;
 
+    /** Counts starts and stops, so that a receive call notices a stop even if a start has followed it. */
+    private volatile long changes;
+
     /** The consumers that are in a receive call. */
     private final List<MqConsumer> receiving = new ArrayList<>();
 
@@ -29,8 +32,13 @@ final class DeliveryMonitor {
     }
 
     synchronized void setStarted(boolean started) {
+        changes++;
         isStarted = started;
         signal();
+    }
+
+    long changes() {
+        return changes;
     }
 
     long signals() {

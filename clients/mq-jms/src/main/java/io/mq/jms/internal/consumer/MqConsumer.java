@@ -229,15 +229,22 @@ public final class MqConsumer implements QueueReceiver, TopicSubscriber, Provide
             return null;
         }
         while (monitor.await(() -> isClosing || mayReceive(), deadline - System.nanoTime()) && !isClosing) {
-            Delivery delivery = reader.next(() ->
-                    source.receiver().poll(Duration.ofNanos(Math.max(0, deadline - System.nanoTime()))));
-            if (delivery == null && Thread.interrupted()) {
-                throw new InterruptedException();
-            }
-            if (delivery == null || mayReceive()) {
+            long changes = monitor.changes();
+            Delivery delivery = reader.next(() -> source.receiver()
+                    .poll(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())), this::mayReceive));
+            if (!mayReceive()) {
+                // The poll may have asked for messages after the stop had released the prefetched ones.
+                if (delivery != null) {
+                    reader.putBack(delivery);
+                }
+                reader.releaseAll();
+            } else if (delivery != null) {
                 return delivery;
+            } else if (Thread.interrupted()) {
+                throw new InterruptedException();
+            } else if (monitor.changes() == changes) {
+                return null;
             }
-            returnToBroker(delivery);
         }
         return null;
     }
