@@ -128,6 +128,8 @@
                 </includes>
                 <excludes>
                   <exclude>io.mq.client.internal</exclude>
+                  <!-- It was hidden from the Javadoc, and only mq-jms called it. -->
+                  <exclude>io.mq.client.Message#withLenientDeduplicationId(java.lang.String)</exclude>
                 </excludes>
               </parameter>
             </configuration>

@@ -152,16 +152,7 @@ public final class Message {
      * @throws IllegalArgumentException if the id is empty or has more than 256 characters
      */
     public Message withDeduplicationId(String id) {
-        return new Message(record, partition, new DeduplicationId(id, false));
-    }
-
-    /**
-     * Like {@link #withDeduplicationId}, but the id may be longer, and is left out if the broker cannot accept it.
-     *
-     * @hidden for internal use only
-     */
-    public Message withLenientDeduplicationId(String id) {
-        return new Message(record, partition, DeduplicationId.lenient(id));
+        return new Message(record, partition, new DeduplicationId(id));
     }
 
     /**

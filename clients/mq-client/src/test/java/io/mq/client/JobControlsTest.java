@@ -3,9 +3,6 @@ package io.mq.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mq.client.internal.transaction.BranchId;
-import io.mq.core.memory.MemoryAccount;
-import io.mq.core.memory.Share;
 import io.mq.core.message.DeduplicationId;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,9 +14,6 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import javax.transaction.xa.XAException;
-import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 
 class JobControlsTest extends WithRealBroker {
@@ -157,12 +151,6 @@ class JobControlsTest extends WithRealBroker {
         assertThat(payloads()).containsExactly("a", "b", "c", "d");
     }
 
-    private static Message[] lenient(int count, String idPrefix, int payloadBytes) {
-        return IntStream.range(0, count)
-                .mapToObj(i -> Message.of(new byte[payloadBytes]).withLenientDeduplicationId(idPrefix + i))
-                .toArray(Message[]::new);
-    }
-
     @Test
     void everyMessageOfTheLargestTransactionCanHaveAnId() {
         commit(once("9999"));
@@ -172,53 +160,48 @@ class JobControlsTest extends WithRealBroker {
     }
 
     @Test
-    void lenientIdsNeverMakeATransactionTooLarge() {
-        // The ids exceed the limits of the broker, of gRPC and of the client, in this order.
-        commit(lenient(1000, "", 1080));
-        commit(lenient(10_000, "x".repeat(250), 0));
-        commit(lenient(10_000, "\uD83D\uDE00".repeat(250), 0));
+    void idsCountTowardsTheSizeOfATransaction() {
+        Message[] messages = IntStream.range(0, 10_000)
+                .mapToObj(i -> Message.of("").withDeduplicationId("\uD83D\uDE00".repeat(250) + i))
+                .toArray(Message[]::new);
 
-        assertThat(stored(TOPIC)).isEqualTo(21_000);
+        assertThatThrownBy(() -> commit(messages))
+                .isInstanceOfSatisfying(
+                        MqException.class, e -> assertThat(e.reason()).isEqualTo("TRANSACTION_TOO_LARGE"));
+        assertThat(stored(TOPIC)).isZero();
     }
 
     @Test
-    void onlyNewLenientIdsAreOmittedWhileTheMemoryIsFull() {
-        Message[] messages = lenient(20, "", 0);
-        // The transactor and the producer need the same share, so they must exist first.
-        commit(messages[7]);
-        producer.send(Message.of("plain")).join();
-        MemoryAccount metadata = broker.core().memory().account(Share.METADATA);
-        metadata.charge(2 * metadata.limit());
+    void fullMemoryRefusesNewIdsWithoutUsingUpAttempts() {
+        // The transactor, the producer and the group need the same share, so they must exist first.
+        commit(once("a"));
+        producer.send(once("a")).join();
+        try (QueueReceiver receiver = client.receiver(receiving().build())) {
+            LeasedMessage job = next(receiver);
+            broker.fillMetadataMemory();
 
-        assertThat(sendAll(producer, 20, i -> messages[i]))
-                .filteredOn(each -> !each.duplicate())
-                .map(Published::offset)
-                .hasSize(19)
-                .isSorted();
-        commit(messages[0]);
-
-        assertThatThrownBy(() -> commit(once("a"))).hasMessageContaining("deduplication ids");
-        assertThat(stored(TOPIC)).isEqualTo(22);
+            assertThat(producer.send(once("a")).join().duplicate()).isTrue();
+            assertThatThrownBy(() -> producer.send(once("b")).join()).hasMessageContaining("deduplication ids");
+            for (int i = 0; i < 2; i++) {
+                try (Transaction transaction = client.transaction()) {
+                    transaction.ack(job);
+                    transaction.send(TOPIC, once("b"));
+                    assertThatThrownBy(transaction::commit).hasMessageContaining("deduplication ids");
+                }
+                job = next(receiver);
+                assertThat(job.attempt()).isEqualTo(2);
+            }
+        }
+        assertThat(stored(TOPIC)).isOne();
     }
 
     @Test
-    void onlyLenientIdsAreOmittedBeforeTheUpgrade() throws IOException, XAException {
+    void idsAreRefusedBeforeTheUpgrade() throws IOException {
         broker.restartBeforeUpgrade();
-        Message lenient = Message.of("m").withLenientDeduplicationId("m");
-
-        assertThat(sendAll(producer, 20, i -> lenient)).map(Published::offset).isSorted();
-        commit(lenient(1001, "", 0));
-        MqXaResource xa = client.xaResource();
-        Xid xid = new BranchId(1, "ab", "");
-        xa.start(xid, XAResource.TMNOFLAGS);
-        xa.transaction().orElseThrow().send(TOPIC, lenient);
-        xa.end(xid, XAResource.TMSUCCESS);
-        xa.prepare(xid);
-        xa.commit(xid, false);
 
         assertThatThrownBy(() -> producer.send(once("a")).join()).hasMessageContaining("upgrade");
         assertThatThrownBy(() -> commit(once("a"))).hasMessageContaining("upgrade");
-        assertThat(stored(TOPIC)).isEqualTo(1022);
+        assertThat(stored(TOPIC)).isZero();
     }
 
     @Test

@@ -12,6 +12,8 @@ import io.mq.core.config.LimitSettings;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.config.StorageSettings;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.session.Audit;
@@ -140,6 +142,12 @@ public final class RealBroker {
 
     public long droppedReplies() {
         return broker.transactions().monitor().droppedReplies();
+    }
+
+    /** Makes the broker refuse new deduplication ids, producers and groups. */
+    public void fillMetadataMemory() {
+        MemoryAccount metadata = broker.memory().account(Share.METADATA);
+        metadata.charge(2 * metadata.limit());
     }
 
     Broker core() {

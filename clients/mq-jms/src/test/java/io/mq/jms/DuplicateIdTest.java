@@ -9,7 +9,9 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.Message;
+import jakarta.jms.Queue;
 import jakarta.jms.XAJMSContext;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.transaction.xa.XAResource;
@@ -84,5 +86,93 @@ class DuplicateIdTest extends WithXaBroker {
                 assertThat(consumer.receive().getObjectProperty(ID)).isEqualTo(id);
             }
         }
+    }
+
+    @Test
+    void receivedMessageArrivesAgainInEveryKindOfSession() throws Exception {
+        with(plain, "a").send(orders, "job");
+        plain.createProducer().send(orders, take(orders));
+        plain.createProducer().setDeliveryDelay(1).send(orders, take(orders));
+        try (JMSContext transacted = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            transacted.createProducer().send(orders, next(transacted, orders));
+            transacted.commit();
+        }
+        try (XAJMSContext xa = factory.createXAContext()) {
+            Xid xid = NamedXid.random();
+            xa.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            xa.createProducer().send(orders, next(xa, orders));
+            xa.getXAResource().end(xid, XAResource.TMSUCCESS);
+            xa.getXAResource().prepare(xid);
+            xa.getXAResource().commit(xid, false);
+        }
+        with(plain, "a").send(orders, "repeat");
+
+        assertThat(take(orders).getStringProperty(ID)).isEqualTo("a");
+        assertThat(drain(orders)).isEmpty();
+    }
+
+    @Test
+    void copiedPropertiesReturnThroughAnotherQueueAndAreStoredOnce() throws JMSException {
+        Queue retries = newQueue();
+        with(plain, 7).send(orders, "job");
+
+        for (Queue to : List.of(retries, orders, retries, orders)) {
+            Message received = take(to.equals(orders) ? retries : orders);
+            plain.createProducer().send(to, copyOf(received)).send(to, copyOf(received));
+        }
+
+        assertThat(drain(orders)).containsExactly("job");
+        assertThat(drain(retries)).isEmpty();
+    }
+
+    @Test
+    void deadLetterReturnsToItsQueue() throws JMSException {
+        MqConnectionFactory once =
+                new MqConnectionFactory("127.0.0.1:" + broker.port() + "?idleTimeoutMillis=0&maxAttempts=1");
+        try (JMSContext transacted = once.createContext(JMSContext.SESSION_TRANSACTED)) {
+            with(transacted, "a").send(orders, "job");
+            transacted.commit();
+            next(transacted, orders);
+            transacted.rollback();
+        }
+
+        plain.createProducer().send(orders, take(new MqQueue(orders.getQueueName() + ".dlq")));
+
+        assertThat(drain(orders)).containsExactly("job");
+    }
+
+    @Test
+    void changedIdAndNewDestinationStillRecognizeARepeat() throws JMSException {
+        Queue other = newQueue();
+        with(plain, "a").send(orders, "first").send(other, "direct");
+        with(plain, "b").send(orders, "second");
+        Message received = take(orders);
+
+        plain.createProducer().send(other, received);
+        with(plain, "b").send(orders, copyOf(received));
+
+        assertThat(drain(other)).containsExactly("direct");
+        assertThat(drain(orders)).containsExactly("second");
+    }
+
+    private static Message take(Queue queue) {
+        return next(plain, queue);
+    }
+
+    private static Message next(JMSContext context, Queue queue) {
+        try (JMSConsumer consumer = context.createConsumer(queue)) {
+            Message message = consumer.receive(30_000);
+            assertThat(message).isNotNull();
+            return message;
+        }
+    }
+
+    private static Message copyOf(Message received) throws JMSException {
+        Message copy = plain.createTextMessage(received.getBody(String.class));
+        for (Enumeration<?> names = received.getPropertyNames(); names.hasMoreElements(); ) {
+            String name = (String) names.nextElement();
+            copy.setObjectProperty(name, received.getObjectProperty(name));
+        }
+        return copy;
     }
 }

@@ -14,6 +14,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
+import jakarta.jms.ResourceAllocationRuntimeException;
 import jakarta.jms.XAJMSContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -239,5 +240,24 @@ class SessionFailuresTest {
         return Stream.generate(() -> consumer.receiveBodyNoWait(String.class))
                 .takeWhile(Objects::nonNull)
                 .toList();
+    }
+
+    @Test
+    void sendWithANewIdFailsWhileTheMemoryIsFull() {
+        Queue busy = new MqQueue("busy");
+        plain.createProducer().send(ORDERS, "first");
+        // After these sends, the queue has a batching producer.
+        for (int i = 0; i < 20; i++) {
+            plain.createProducer().send(busy, "m");
+        }
+        broker.fillMetadataMemory();
+
+        for (Queue queue : List.of(ORDERS, busy)) {
+            assertThatThrownBy(() -> plain.createProducer()
+                            .setProperty("_AMQ_DUPL_ID", "a")
+                            .send(queue, "m"))
+                    .isInstanceOf(ResourceAllocationRuntimeException.class)
+                    .hasMessageContaining("deduplication ids");
+        }
     }
 }

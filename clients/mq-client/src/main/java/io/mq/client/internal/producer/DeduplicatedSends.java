@@ -13,7 +13,6 @@ import io.mq.client.internal.support.Backoff;
 import io.mq.client.internal.support.DeduplicationId;
 import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.ProtoEnums;
-import io.mq.client.internal.support.Reasons;
 import io.mq.client.internal.support.RecordProtos;
 import io.mq.proto.PublishRequest;
 import io.mq.proto.TransactRequest;
@@ -180,29 +179,17 @@ final class DeduplicatedSends {
             // gRPC itself refuses an oversized request, without a reason.
             boolean isInvalid = why.code() == Code.INVALID_ARGUMENT
                     || (why.code() == Code.RESOURCE_EXHAUSTED && why.reason().isEmpty());
-            // Single messages find out which ids are repeats, which a full memory still recognizes.
-            boolean lacksMemory =
-                    DeduplicationId.isMemoryFull(why) && batch.idAt(0).isLenient() && !batch.uncertain;
-            if ((isInvalid || lacksMemory) && batch.count() > 1) {
+            if (isInvalid && batch.count() > 1) {
                 replaceFirst(sender, batch.split(builders));
             } else if (isInvalid && batch.isSingleTracedMessage()) {
                 replaceFirst(sender, List.of(batch.withoutTraceHeaders(builders)));
-            } else if ((lacksMemory || why.reason().equals(Reasons.UPGRADE_UNFINISHED)) && batch.tryOmitIds()) {
-                DeduplicationId.warnOfOmission(why);
-                returnToStream();
-            } else if (why.isRetryable() || why.isOutcomeUnknown()) {
+            } else if ((why.isRetryable() && !DeduplicationId.isMemoryFull(why)) || why.isOutcomeUnknown()) {
+                // A full memory lasts until a window ends, so retries would only hide the cause behind a timeout.
                 connection.loop().after(backoff.after(why), this::attempt);
             } else {
                 reports.failed(sender.withIds.remove(), batch.uncertain ? why.withUnknownOutcome() : why);
                 sendNext(sender);
             }
-        }
-
-        private void returnToStream() {
-            while (!sender.withIds.isEmpty()) {
-                sender.putBack(sender.withIds.removeLast());
-            }
-            onIdle.accept(sender);
         }
     }
 }

@@ -88,14 +88,6 @@ final class PendingBatch {
         return ids == null ? null : ids.get(index);
     }
 
-    /** Removes the ids if all of them are lenient. */
-    boolean tryOmitIds() {
-        if (ids.stream().allMatch(DeduplicationId::isLenient)) {
-            ids = null;
-        }
-        return ids == null;
-    }
-
     void add(Record record, DeduplicationId id, SendCallback callback, long budget) {
         builder.add(record);
         if (id != null) {

@@ -1,27 +1,17 @@
 package io.mq.client.internal.support;
 
 import io.mq.client.MqException;
-import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
-/**
- * A message's deduplication id.
- *
- * @param isLenient whether the message is sent without the id if the broker cannot accept the id
- */
-public record DeduplicationId(String text, boolean isLenient) {
+/** A message's deduplication id. */
+public record DeduplicationId(String text) {
     private static final int CHARS_MAX = 256;
 
     /** The heap size of this record, its string and its list entry, without the characters. */
     private static final int OVERHEAD_BYTES = 72;
-
-    private static final Set<String> WARNED_REASONS = ConcurrentHashMap.newKeySet();
 
     public DeduplicationId {
         if (text.isEmpty() || lengthOf(text) > CHARS_MAX) {
@@ -30,23 +20,10 @@ public record DeduplicationId(String text, boolean isLenient) {
         }
     }
 
-    /** Replaces a text that is too long with its hash. */
-    public static DeduplicationId lenient(String text) {
-        return new DeduplicationId(lengthOf(text) > CHARS_MAX ? HexFormat.of().formatHex(hash(text)) : text, true);
-    }
-
     /** Returns whether the broker has refused a request because the memory share that holds the ids is full. */
     public static boolean isMemoryFull(MqException refusal) {
         return refusal.reason().equals(Reasons.LIMIT_REACHED)
                 && "metadata".equals(refusal.metadata().get("limit"));
-    }
-
-    /** Logs that lenient ids are left out, once for each reason. */
-    public static void warnOfOmission(MqException why) {
-        if (WARNED_REASONS.add(why.reason())) {
-            System.getLogger(DeduplicationId.class.getName())
-                    .log(Level.WARNING, "Messages are sent without duplicate detection: {0}", why.getMessage());
-        }
     }
 
     /** Returns the partition that the broker would choose for a message with this id and no key. */

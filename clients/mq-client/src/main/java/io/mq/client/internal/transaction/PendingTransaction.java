@@ -44,7 +44,6 @@ public final class PendingTransaction {
     private final Map<Consumer, TransactedOffsets> offsets = new HashMap<>();
     private final CompletableFuture<Void> success = new CompletableFuture<>();
     private volatile boolean dropsReplies;
-    private volatile boolean needsIds;
     private ClientLoop.Timer timer = () -> {};
     private State state = State.OPEN;
     private MqException failure;
@@ -78,9 +77,6 @@ public final class PendingTransaction {
         SendSpan span = shared.tracing.startSend(operation, entry.getTopic(), record);
         try {
             buffer.send(entry, record, id, span);
-            if (id != null && !id.isLenient()) {
-                needsIds = true;
-            }
         } catch (RuntimeException e) {
             if (span != null) {
                 span.failed(e);
@@ -180,16 +176,12 @@ public final class PendingTransaction {
     private void callUntilAccepted(
             TransactRequest.Builder request, java.util.function.Consumer<TransactRequest.Builder> call) {
         UndeliverableReplies replies = new UndeliverableReplies(request);
-        if (!needsIds) {
-            LenientIds.omitIfTooLarge(request, shared.bytesMax);
-        }
         while (hasWork(request)) {
             try {
                 call.accept(request);
                 return;
             } catch (MqException e) {
-                boolean hasOmittedIds = !needsIds && LenientIds.tryOmitAfter(e, request);
-                if (!hasOmittedIds && !(dropsReplies && replies.tryRecoverFrom(e))) {
+                if (!dropsReplies || !replies.tryRecoverFrom(e)) {
                     throw e;
                 }
             }

@@ -56,7 +56,7 @@ final class TransactionBuffer {
      * Copies a message into the buffer.
      *
      * @param entry the topic, partition and due time
-     * @param id null if the message has none. A lenient id counts towards no limit, because it can be left out.
+     * @param id null if the message has none
      * @param span null if tracing is off
      */
     void send(TransactionPublish entry, Record record, DeduplicationId id, SendSpan span) {
@@ -68,7 +68,7 @@ final class TransactionBuffer {
                 "combinations of topic, partition and due time",
                 ENTRIES_MAX);
         int overhead = FIELD_BYTES + (isNew ? FIELD_BYTES + destination.size() : 0);
-        if (id != null && !id.isLenient()) {
+        if (id != null) {
             // The message needs its own entry, and so may the next one.
             overhead += 3 * FIELD_BYTES
                     + 2 * destination.size()
@@ -149,7 +149,8 @@ final class TransactionBuffer {
     /** Empties the buffer, and has the acked messages redelivered. */
     void rolledBack(MqException why) {
         // ABORTED stands for a rollback, a timeout or a conflict, which the messages may have caused.
-        if (why.code() != Code.ABORTED && TransactionCalls.isWorthRepeating(why)) {
+        if (DeduplicationId.isMemoryFull(why)
+                || (why.code() != Code.ABORTED && TransactionCalls.isWorthRepeating(why))) {
             acks.serverRefused();
         } else {
             acks.rolledBack();

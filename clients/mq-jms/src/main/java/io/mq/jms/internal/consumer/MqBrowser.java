@@ -82,7 +82,7 @@ public final class MqBrowser implements QueueBrowser {
             if (!hasMoreElements()) {
                 throw new NoSuchElementException("the browser has reached the end of " + queue);
             }
-            return scope.decoder().decode(page.items().get(index++), queue);
+            return scope.decoder().decode(page.items().get(index++), Unchecked.call(queue::brokerName), queue);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.mq.jms.internal.message;
 
-import io.mq.batch.Record;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
@@ -10,8 +9,6 @@ import java.util.Map;
 public final class ForeignProperties {
     /** Artemis' other name for {@code JMSXGroupID}. */
     static final String GROUP_ID = "_AMQ_GROUP_ID";
-
-    private static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
 
     /** Properties that instruct Artemis or ActiveMQ, with advice. Ignoring one would silently change the delivery. */
     private static final Map<String, String> INSTRUCTIONS = Map.of(
@@ -29,13 +26,6 @@ public final class ForeignProperties {
             "remove it, and skip outdated values in the consumer");
 
     private ForeignProperties() {}
-
-    /** Returns the message to publish, with the text of the property {@code _AMQ_DUPL_ID} as its deduplication id. */
-    public static io.mq.client.Message withDeduplicationId(Record record) {
-        String id = record.lastHeaderValue(DUPLICATE_ID);
-        var message = io.mq.client.Message.of(record);
-        return id == null || id.isEmpty() ? message : message.withLenientDeduplicationId(id);
-    }
 
     /**
      * Refuses a message that asks for a feature that mq does not have. Call this before setting the header fields,

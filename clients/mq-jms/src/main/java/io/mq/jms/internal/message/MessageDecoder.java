@@ -35,15 +35,21 @@ public final class MessageDecoder {
 
     /** Decodes a message for a consumer of the destination. */
     public MqMessage decode(LeasedMessage leased, Destination destination) {
-        return decode(leased, leased.timestamp(), leased.attempt(), destination);
+        return decode(leased, leased.topic(), leased.timestamp(), leased.attempt(), destination);
     }
 
     /** Decodes a message for a browser, with the delivery count that its next delivery would have. */
-    public MqMessage decode(QueuedMessage queued, Destination destination) {
-        return decode(queued.content(), queued.timestamp(), queued.explanation().attempts() + 1, destination);
+    public MqMessage decode(QueuedMessage queued, String topic, Destination destination) {
+        return decode(
+                queued.content(),
+                topic,
+                queued.timestamp(),
+                queued.explanation().attempts() + 1,
+                destination);
     }
 
-    private MqMessage decode(MessageContent content, Instant appendedAt, int deliveryCount, Destination destination) {
+    private MqMessage decode(
+            MessageContent content, String topic, Instant appendedAt, int deliveryCount, Destination destination) {
         Map<String, String> headers = content.headers();
         String bodyType = headers.getOrDefault(Wire.BODY_TYPE, headers.getOrDefault(Wire.CONTENT_TYPE, Wire.BYTES));
         MqMessage message = content.isTombstone()
@@ -52,6 +58,7 @@ public final class MessageDecoder {
         readFields(message, content, appendedAt);
         readProperties(message, headers);
         readRecordFields(message, content);
+        DuplicateIds.trailOf(content, topic).ifPresent(trail -> message.properties.put(DuplicateIds.TRAIL, trail));
         message.setJMSDestination(destination);
         message.setDeliveryCount(deliveryCount);
         message.makeReadOnly();

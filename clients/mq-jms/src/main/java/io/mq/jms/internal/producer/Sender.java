@@ -8,6 +8,7 @@ import io.mq.jms.internal.client.JmsErrors;
 import io.mq.jms.internal.client.Publisher;
 import io.mq.jms.internal.destination.ConnectionScope;
 import io.mq.jms.internal.destination.DestinationResolver;
+import io.mq.jms.internal.message.DuplicateIds;
 import io.mq.jms.internal.message.ForeignProperties;
 import io.mq.jms.internal.message.MessageEncoder;
 import jakarta.jms.CompletionListener;
@@ -55,7 +56,7 @@ public final class Sender {
         long now = scope.options().clock().millis();
         options.stamp(message, to, now);
         Record record = MessageEncoder.toRecord(message);
-        var plain = ForeignProperties.withDeduplicationId(record);
+        var plain = DuplicateIds.apply(record, destination.brokerName());
         var encoded =
                 destination instanceof Topic ? plain.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin()) : plain;
         Instant due = options.delayMillis() == 0 ? null : Instant.ofEpochMilli(now + options.delayMillis());
