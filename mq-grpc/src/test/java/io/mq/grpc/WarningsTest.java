@@ -42,25 +42,25 @@ class WarningsTest {
     }
 
     @Test
-    void callsWithAFilterWarnAboutAHyphenatedName() throws IOException {
+    void callsWithAJmsSelectorWarnAboutAHyphenatedName() throws IOException {
         server.createTopic("t", 1);
-        String group = "consumer_group: 'g' topics: 't' settings {ack_mode: QUEUE filter: 'größe-max > 3'}";
-        String queue = "topic: 't' consumer_group: 'g' selector: 'a-b > 3'";
-        String search = "topic: 't' criteria {filter: 'a-b > 3'}";
+        String group = "consumer_group: 'g' topics: 't' settings {ack_mode: QUEUE filter: 'jms:größe-max > 3'}";
+        String queue = "topic: 't' consumer_group: 'g' selector: 'jms:a-b > 3'";
+        String search = "topic: 't' criteria {filter: 'jms:a-b > 3'}";
 
         assertThat(warningOf(MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), group))
-                .contains("\"gr??e-max\"");
-        assertThat(warningOf(MessageQueueServiceGrpc.getReceiveMethod(), queue)).contains("\"a-b\"");
+                .contains("gr??e-max");
+        assertThat(warningOf(MessageQueueServiceGrpc.getReceiveMethod(), queue)).contains("reads a-b");
         assertThat(warningOf(MessageQueueServiceGrpc.getListQueuedMessagesMethod(), queue + " state: READY"))
-                .contains("\"a-b\"");
+                .contains("reads a-b");
         assertThat(warningOf(
                         MessageQueueServiceGrpc.getConsumeMethod(),
                         "init {" + queue.replace("topic", "topics") + " ack_mode: QUEUE}"))
-                .contains("\"a-b\"");
+                .contains("reads a-b");
         assertThat(warningOf(MessageQueueServiceGrpc.getListScheduledMethod(), search))
-                .contains("$.\"a-b\"");
+                .contains("reads a-b");
         assertThat(warningOf(MessageQueueServiceGrpc.getCancelMatchingScheduledMethod(), search))
-                .contains("$.\"a-b\"");
+                .contains("reads a-b");
     }
 
     private <Q extends Message, A> String warningOf(MethodDescriptor<Q, A> method, String request) throws IOException {

@@ -85,8 +85,8 @@ class QueueReceiverTest extends WithRealBroker {
         Logger log = Logger.getLogger(MqClient.class.getName());
         log.setFilter(line -> lines.add(new SimpleFormatter().formatMessage(line)));
         try {
-            client.receiver(receiving().selector("retry-count > 3").build());
-            client.receiver(receiving().selector("retry-count > 3").build());
+            client.receiver(receiving().selector("jms:retry-count > 3").build());
+            client.receiver(receiving().selector("jms:retry-count > 3").build());
         } finally {
             log.setFilter(null);
         }

@@ -22,7 +22,7 @@ public final class Filter {
     /** The maximum length of a consumer's selector. Camel needs about 60 characters per outstanding request. */
     private static final int SELECTOR_LENGTH_MAX = 256 << 10;
 
-    private static final String STRICT_PREFIX = "jms:";
+    static final String STRICT_PREFIX = "jms:";
 
     private final String text;
     private final Expression condition;
@@ -44,7 +44,7 @@ public final class Filter {
     }
 
     /**
-     * Parses a selector. A blank text yields {@link #ALL}.
+     * Parses a group's filter, which may be a stored one with {@link Ambiguities}. A blank text yields {@link #ALL}.
      *
      * @throws io.mq.core.error.BrokerException {@code INVALID_FIELD}, with the 1-based {@code position} of the error
      */
@@ -52,14 +52,18 @@ public final class Filter {
         return parse("filter", text, LENGTH_MAX, null);
     }
 
-    /** Like {@link #parse(String)}, for a selector. It is not stored, so its sets of strings may be much larger. */
+    /** Parses a consumer's selector. It is not stored, so its sets of strings may be much larger, and it is always new. */
     public static Filter parseSelector(String text) {
-        return parse("selector", text, SELECTOR_LENGTH_MAX, null);
+        Filter selector = parse("selector", text, SELECTOR_LENGTH_MAX, null);
+        Ambiguities.requireNone("selector", text, false);
+        return selector;
     }
 
-    /** Like {@link #parse(String)}, but names of the default dialect can also be fields of a JSON payload. */
+    /** Parses the filter of a search, in whose default dialect names can also be fields of a JSON payload. */
     public static Filter parseForSearch(String text) {
-        return parse("filter", text, LENGTH_MAX, text.startsWith(STRICT_PREFIX) ? null : new SearchNames());
+        Filter filter = parse("filter", text, LENGTH_MAX, text.startsWith(STRICT_PREFIX) ? null : new SearchNames());
+        Ambiguities.requireNone("filter", text, true);
+        return filter;
     }
 
     private static Filter parse(String field, String text, int lengthMax, SearchNames searchNames) {

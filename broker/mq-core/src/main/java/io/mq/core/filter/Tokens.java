@@ -68,6 +68,11 @@ final class Tokens {
         return start;
     }
 
+    /** Returns the index after the next token. */
+    int end() {
+        return end;
+    }
+
     /** Returns the characters consumed so far, except those that only added strings to a set. */
     int cost() {
         return start - freeChars;

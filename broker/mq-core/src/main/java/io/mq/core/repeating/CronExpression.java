@@ -6,12 +6,16 @@ import static java.time.temporal.ChronoUnit.MINUTES;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The local times that a cron expression matches, on a calendar without clock changes. */
 final class CronExpression {
@@ -26,6 +30,14 @@ final class CronExpression {
 
     private static final Pattern SPACE = Pattern.compile("[\\h\\v]+");
     private static final Pattern NUMBERED_DAY = Pattern.compile("(^|[,-])[1-7]");
+
+    /** A step whose start or end is implied. */
+    private static final Pattern OPEN_STEP = Pattern.compile("(^|,)(\\*|\\w+)/");
+
+    /** {@code TZ=}, an IANA name, an offset, or an abbreviation such as CET. */
+    private static final Pattern ZONE = Pattern.compile(
+            "(?i)TZ=|[\\h(\\['\"]([A-Z]{2,20}/[A-Z]|[+-]\\d\\d|(UTC|Z|MSK|(?!SAT|SEPT|OCT|LAST)[A-Z]{1,3}T)\\b)");
+
     private static final Pattern FULL_NAME = Pattern.compile("(SUN|MON|TUES|WEDNES|THURS|FRI|SATUR)DAY"
             + "|JANUARY|FEBRUARY|MARCH|APRIL|JUNE|JULY|AUGUST|SEPTEMBER|OCTOBER|NOVEMBER|DECEMBER");
 
@@ -44,7 +56,9 @@ final class CronExpression {
         hours = CronField.HOUR.values(fields[minute + 1]);
         months = CronField.MONTH.values(fields[minute + 3]);
         days = parseDays(fields[minute + 2], fields[minute + 4], hasSeconds);
-        hasMinuteStep = fields[minute].contains("/") || Long.bitCount(minutes) == 60;
+        hasMinuteStep = Long.bitCount(minutes) == 60
+                || Stream.of(fields[minute].split(","))
+                        .anyMatch(term -> term.contains("/") && Long.bitCount(CronField.MINUTE.values(term)) > 1);
         require(
                 firstDay(CYCLE_START, CYCLE_END).isBefore(CYCLE_END),
                 "it is never due, because its months have no such day; use L for the last day of a month");
@@ -55,16 +69,48 @@ final class CronExpression {
             require(text.length() <= CHARS_MAX, "it is longer than " + CHARS_MAX + " characters; use ranges and steps");
             return new CronExpression(split(text));
         } catch (IllegalArgumentException e) {
-            throw BrokerException.of(
-                    Reason.INVALID_FIELD,
-                    "invalid cron expression '%.80s': %s".formatted(text, e.getMessage()),
-                    Map.of("field", "cron"));
+            String problem = ZONE.matcher(text).find()
+                    ? "it names a time zone; move that to the option time_zone (timeZone in Node and REST, --time-zone"
+                            + " on the command line, the ZoneId in Java)"
+                    : e.getMessage();
+            throw BrokerException.of(Reason.INVALID_FIELD, invalid(text, problem), Map.of("field", "cron"));
         }
+    }
+
+    /** See {@link Recurrence#requireUnambiguous}. */
+    static void requireUnambiguous(String text) {
+        String[] fields = split(text);
+        if (fields.length == 5
+                || isAnyDay(fields[5])
+                || !OPEN_STEP.matcher(fields[5]).find()) {
+            return;
+        }
+        fields[5] = Stream.of(fields[5].split(","))
+                .map(term -> OPEN_STEP.matcher(term).find() ? namesOfWeekdays(term) : term)
+                .collect(Collectors.joining(","));
+        throw BrokerException.of(
+                Reason.INVALID_FIELD,
+                invalid(
+                        text,
+                        "a step counts from Sunday to Saturday in cron and Quartz, but from Monday to Sunday in Spring;"
+                                + " list the days by name. In cron, they are " + fields[5]),
+                Map.of("field", "cron", "equivalent", String.join(" ", fields)));
+    }
+
+    private static String namesOfWeekdays(String term) {
+        long values = CronField.DAY_OF_WEEK.values(term);
+        return IntStream.range(0, 7)
+                .filter(day -> contains(values, day))
+                .mapToObj(day -> DayOfWeek.SUNDAY.plus(day).name().substring(0, 3))
+                .collect(Collectors.joining(","));
+    }
+
+    private static String invalid(String text, String problem) {
+        return "invalid cron expression '%.80s': %s".formatted(text, problem);
     }
 
     private static String[] split(String text) {
         String plain = SPACE.matcher(text).replaceAll(" ").strip().toUpperCase(Locale.ROOT);
-        require(!plain.contains("TZ="), "it names a time zone; set the schedule's time zone instead");
         String[] fields = FULL_NAME
                 .matcher(plain.startsWith("@") ? expandNickname(plain) : plain)
                 .replaceAll(name -> name.group().substring(0, 3))

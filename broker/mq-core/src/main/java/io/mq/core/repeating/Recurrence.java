@@ -30,6 +30,17 @@ public interface Recurrence {
     }
 
     /**
+     * Refuses a new expression with seconds whose days of the week depend on where the week begins. {@link #cron} accepts
+     * it, because stored schedules may have one.
+     *
+     * @param expression an expression that {@link #cron} accepts
+     * @throws BrokerException {@code INVALID_FIELD}, whose metadata {@code equivalent} lists the days by name
+     */
+    static void requireUnambiguous(String expression) {
+        CronExpression.requireUnambiguous(expression);
+    }
+
+    /**
      * Returns a fixed interval, truncated to milliseconds.
      *
      * @throws BrokerException {@code INVALID_FIELD} if the interval is out of bounds

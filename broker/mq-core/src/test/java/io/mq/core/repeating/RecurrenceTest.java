@@ -1,6 +1,7 @@
 package io.mq.core.repeating;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.batch.Seeds;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecurrenceTest {
 
@@ -37,6 +39,8 @@ class RecurrenceTest {
     @CsvSource(delimiter = '|', textBlock = """
             30 2 * * *     | 03-27T02:30+01 03-28T03:00+02 03-29T02:30+02
             30 2 * * *     | 10-30T02:30+02 10-31T02:30+02 11-01T02:30+01
+            0/60 2 * * *   | 10-30T02:00+02 10-31T02:00+02 11-01T02:00+01
+            */30 2 * * *   | 10-31T02:30+02 10-31T02:00+01 10-31T02:30+01
             * * * * *      | 03-28T01:59+01 03-28T03:00+02 03-28T03:01+02
             * * * * *      | 10-31T02:59+02 10-31T02:00+01 10-31T02:01+01
             30 * * * *     | 03-28T01:30+01 03-28T03:30+02
@@ -58,6 +62,7 @@ class RecurrenceTest {
             0 0 13 * FRI          | 27-01-08 27-01-13 27-01-15
             0 0 0 ? * MON#5 *     | 27-03-29 27-05-31
             0 0 0 15,L * ?        | 28-02-15 28-02-29 28-03-15
+            0 0 0 * * */2         | 27-01-02 27-01-03 27-01-05
             0 0 L-2 * *           | 27-01-29 27-02-26
             0 0 LW * *            | 27-01-29 27-02-26 27-03-31
             0 0 31W * *           | 27-01-29 27-03-31
@@ -94,6 +99,37 @@ class RecurrenceTest {
         assertThatThrownBy(() -> Recurrence.cron(cron, ""))
                 .isInstanceOf(BrokerException.class)
                 .hasMessageContaining(advice);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0 9 * * * Europe/Berlin",
+                "0 0 9 * * MON America/New_York",
+                "0 0 9 ? * MON * (Asia/Tokyo)",
+                "@daily europe/berlin",
+                "0 9 * * * CET",
+                "0 9 * * * UTC+2",
+                "0 9 * * * +02:00"
+            })
+    void timeZoneInTheExpressionIsAnsweredWithTheOption(String cron) {
+        assertThatThrownBy(() -> Recurrence.cron(cron, "")).hasMessageContaining("option time_zone");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0 0 9 * * */2      | 0 0 9 * * SUN,TUE,THU,SAT
+            0 0 9 ? * mon/2 *  | 0 0 9 ? * MON,WED,FRI *
+            0 0 9 * * FRIL,*/3 | 0 0 9 * * FRIL,SUN,WED,SAT
+            """)
+    void newStepOfWeekdaysIsRefusedWithTheNamesOfItsDays(String cron, String equivalent) {
+        assertThatThrownBy(() -> Recurrence.requireUnambiguous(cron))
+                .hasMessageContaining("in Spring")
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.metadata()).containsEntry("equivalent", equivalent));
+        assertThatCode(() -> Stream.of(equivalent, "0 9 * * */2", "0 0 9 * * */1", "0 0 9 * * MON-FRI/2", "@daily")
+                        .forEach(Recurrence::requireUnambiguous))
+                .doesNotThrowAnyException();
     }
 
     @Test
@@ -142,7 +178,7 @@ class RecurrenceTest {
                     && hour.matches.test(time.getHour())
                     && day.matches.test(byWeek ? time.getDayOfWeek().getValue() % 7 : time.getDayOfMonth());
             boolean hourly = hour.matchesAllBelow(24);
-            boolean repeats = hourly || minute.text.contains("/") || minute.matchesAllBelow(60);
+            boolean repeats = hourly || minute.hasRepeatingStep() || minute.matchesAllBelow(60);
             ZoneId zone = ZoneId.of(ZONES.get(random.nextInt(ZONES.size())));
             Instant start = Instant.parse("2011-01-01T00:00:00Z").plus(Duration.ofDays(random.nextInt(500)));
             long change = zone.getRules().nextTransition(start).getInstant().toEpochMilli();
@@ -200,6 +236,10 @@ class RecurrenceTest {
                 default ->
                     new Field(a + "-" + b, value -> a <= b ? value >= a && value <= b : value >= a || value <= b);
             };
+        }
+
+        boolean hasRepeatingStep() {
+            return text.contains("/") && IntStream.range(0, 60).filter(matches).count() > 1;
         }
 
         boolean matchesAllBelow(int end) {

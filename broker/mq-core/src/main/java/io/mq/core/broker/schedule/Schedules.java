@@ -80,10 +80,15 @@ public final class Schedules {
         Record message = Templates.normalize(request.message());
         return withKey(request.topic(), request.name(), (topic, key) -> {
             var unused = SchedulePlan.recurrenceOf(request.timing());
+            Optional<Schedule> stored = state.find(key).map(StoredSchedule::declared);
+            String cron = request.timing().cron();
+            if (request.timing().isCron()
+                    && stored.filter(present -> present.timing().cron().equals(cron))
+                            .isEmpty()) {
+                Recurrence.requireUnambiguous(cron);
+            }
             templates.requirePublishable(topic, key.name(), message, clock.millis());
-            boolean isUnchanged = state.find(key)
-                    .map(StoredSchedule::declared)
-                    .filter(present -> present.timing().equals(request.timing())
+            boolean isUnchanged = stored.filter(present -> present.timing().equals(request.timing())
                             && present.missed() == request.missed()
                             && present.owner().equals(owner)
                             && templates.hasMessage(present, message))
