@@ -103,7 +103,7 @@
     <!-- A directory in target that each build empties before it copies libraries there. -->
     <fresh.libraries>none</fresh.libraries>
     <!-- The newest release. The API checks compare with it. -->
-    <released.directory>${maven.multiModuleProjectDirectory}/testing/mq-system-tests/released/0.5.0</released.directory>
+    <released.directory>${maven.multiModuleProjectDirectory}/testing/mq-system-tests/released/0.6.0</released.directory>
   </properties>
 
   <dependencyManagement>

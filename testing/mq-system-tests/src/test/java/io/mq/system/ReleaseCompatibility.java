@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 public final class ReleaseCompatibility {
 
     /** All releases, the oldest first. */
-    static final List<String> RELEASES = List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0");
+    static final List<String> RELEASES = List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0");
 
     public static final String NEWEST = RELEASES.get(RELEASES.size() - 1);
 

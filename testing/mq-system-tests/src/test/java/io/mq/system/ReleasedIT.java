@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ReleasedIT {
 
-    private static final Map<String, Integer> FEATURE_LEVELS = Map.of("0.4.0", 8, "0.5.0", 9);
+    private static final Map<String, Integer> FEATURE_LEVELS = Map.of("0.4.0", 8, "0.5.0", 9, "0.6.0", 10);
 
     @TempDir
     private Path work;

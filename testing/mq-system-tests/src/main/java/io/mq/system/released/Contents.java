@@ -60,6 +60,10 @@ final class Contents {
             contents.addGroups();
             contents.addProducers(channel);
             QueuesAndUsers.read(node.url(), contents.found);
+            if (contents.found.lines("topics").contains(SchedulesAndTimeLimits.scheduledTopic(0))) {
+                SchedulesAndTimeLimits.read(node.url(), contents.found);
+                OldQueueRules.read(node.url(), contents.found);
+            }
             for (String path : List.of("transactions", "groups/callers-0", "groups/callers-1")) {
                 RestValues.add(node.url(), "GET /api/v1/" + path, "", contents.found);
             }
@@ -91,8 +95,8 @@ final class Contents {
             topic.getConfig()
                     .getAllFields()
                     .forEach((field, value) -> found.add("topic " + name, List.of(text(field, value))));
-            // Do not record the messages of topics named "later-…". Each has a scheduled message that becomes due a
-            // year after the release was recorded, and the topic's content changes at that time.
+            // Do not record the messages of topics named "later-…". Each has a schedule, or a message that becomes due
+            // a year after the release was recorded, so the topic's content changes with time.
             if (!name.startsWith("later-")) {
                 topic.getPartitionsList().forEach(partition -> addMessages(name, partition));
             }

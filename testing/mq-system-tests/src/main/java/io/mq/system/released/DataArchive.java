@@ -15,8 +15,8 @@ import java.util.zip.ZipOutputStream;
 /** Packs and unpacks a data directory as a zip file. */
 public final class DataArchive {
 
-    /** These are large and hold no data. A server creates them when it starts. */
-    private static final List<String> OMITTED = List.of("runtime", "reserve");
+    /** These are large and hold nothing that a server needs. */
+    private static final List<String> OMITTED = List.of("runtime", "reserve", "set-aside");
 
     private DataArchive() {}
 

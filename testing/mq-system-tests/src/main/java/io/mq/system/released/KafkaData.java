@@ -34,17 +34,21 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * Writes the Kafka data that 0.5.0 introduced: an idempotent producer's records, and a group with a member for each
- * rebalance protocol. Close it only after the server has been killed, so that the members stay in their groups.
+ * Writes Kafka data: an idempotent producer's records, a group with a member for each rebalance protocol, and verbatim
+ * batches, which 0.6.0 introduced. Close it only after the server has been killed, so that the members stay in their
+ * groups.
  */
 final class KafkaData implements Closeable {
 
     static final List<String> PROTOCOLS = List.of("classic", "consumer");
+    static final List<CompressionType> CODECS =
+            List.of(CompressionType.GZIP, CompressionType.SNAPPY, CompressionType.LZ4, CompressionType.ZSTD);
     static final int RECORDS = 3;
     static final long COMMITTED = 2;
 
@@ -56,7 +60,7 @@ final class KafkaData implements Closeable {
     /** Stores one set of data. {@code runNumber} is 0 before the server's restart and 1 after it. */
     void write(String address, int runNumber) throws IOException, InterruptedException, ExecutionException {
         String topic = "events-" + runNumber;
-        try (WireClient leader = new WireClient(create(address, topic))) {
+        try (WireClient leader = new WireClient(create(address, topic, Map.of("compression.type", "gzip")))) {
             long producerId = leader.call(
                             new InitProducerIdRequestData().setTransactionalId(null),
                             4,
@@ -69,12 +73,37 @@ final class KafkaData implements Closeable {
         for (String protocol : PROTOCOLS) {
             join(address, topic, protocol, protocol + "-" + runNumber);
         }
+        writeVerbatim(address, "verbatim-" + runNumber);
+    }
+
+    /** Stores a batch in each codec as its producer has compressed it, which needs {@code mq.kafka.fetch-compression}. */
+    private static void writeVerbatim(String address, String topic)
+            throws IOException, InterruptedException, ExecutionException {
+        try (WireClient leader = new WireClient(create(address, topic, Map.of()))) {
+            for (CompressionType codec : CODECS) {
+                produce(
+                        leader,
+                        topic,
+                        MemoryRecords.withRecords(Compression.of(codec).build(), recordsIn(codec)));
+            }
+        }
+    }
+
+    static SimpleRecord[] recordsIn(CompressionType codec) {
+        return IntStream.range(0, RECORDS)
+                .mapToObj(i -> new SimpleRecord(
+                        CREATE_TIME_MILLIS + i,
+                        ("key " + i).getBytes(UTF_8),
+                        (codec.name + " record " + i).getBytes(UTF_8),
+                        new Header[] {new RecordHeader("codec", codec.name.getBytes(UTF_8))}))
+                .toArray(SimpleRecord[]::new);
     }
 
     /** Creates a topic with one partition, and returns the address of its leader. */
-    private static String create(String address, String topic) throws InterruptedException, ExecutionException {
+    private static String create(String address, String topic, Map<String, String> configs)
+            throws InterruptedException, ExecutionException {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
-            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("compression.type", "gzip"))))
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
                     .all()
                     .get();
             Node leader = admin.describeTopics(List.of(topic))
@@ -93,8 +122,13 @@ final class KafkaData implements Closeable {
         Header[] headers = {new RecordHeader("id", new byte[] {0, -1}), new RecordHeader("id", null)};
         SimpleRecord record = new SimpleRecord(
                 CREATE_TIME_MILLIS + sequence, null, Long.toString(producerId).getBytes(UTF_8), headers);
-        MemoryRecords batch =
-                MemoryRecords.withIdempotentRecords(Compression.NONE, producerId, (short) 0, sequence, record);
+        return produce(
+                leader,
+                topic,
+                MemoryRecords.withIdempotentRecords(Compression.NONE, producerId, (short) 0, sequence, record));
+    }
+
+    private static long produce(WireClient leader, String topic, MemoryRecords batch) {
         ProduceRequestData request =
                 new ProduceRequestData().setAcks((short) -1).setTimeoutMs((int) WAIT_MAX.toMillis());
         request.topicData()

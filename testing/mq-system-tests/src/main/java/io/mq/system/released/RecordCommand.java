@@ -85,10 +85,18 @@ public final class RecordCommand {
     }
 
     private static void storeOnSingleNode(ServerOptions options, Path recorded) throws Exception {
+        try (ServerProcess server = ServerProcess.start(small(options))) {
+            AcceptedGaps.publish(server.httpUrl());
+            server.terminate();
+            server.awaitExit(LIMIT);
+        }
+        AcceptedGaps.loseMiddleBatches(small(options));
         try (KafkaData kafka = new KafkaData()) {
             for (int runNumber = 0; runNumber < 2; runNumber++) {
                 try (ServerProcess server = ServerProcess.start(small(options))) {
+                    RestPromises.send(server.httpUrl(), "POST /api/v1/cluster/resume-retention");
                     store(Addresses.of(server, options), kafka, runNumber);
+                    AcceptedGaps.accept(server.httpUrl(), runNumber);
                     if (runNumber == 0) {
                         server.terminate();
                         server.awaitExit(LIMIT);
@@ -157,6 +165,9 @@ public final class RecordCommand {
         QueuesAndUsers.write(node.grpc(), node.url(), runNumber);
         CompactionAndJobs.writeJobs(node.url(), runNumber);
         CompactionAndJobs.writeCompacted(node.url(), runNumber);
+        SchedulesAndTimeLimits.writeSchedules(node.url(), runNumber);
+        SchedulesAndTimeLimits.writeTimeLimits(node.url(), runNumber);
+        OldQueueRules.write(node.url(), runNumber);
         kafka.write(node.kafka(), runNumber);
     }
 }

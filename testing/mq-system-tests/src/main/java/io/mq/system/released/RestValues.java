@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,11 +27,11 @@ final class RestValues {
      * Matches the JSON members that are not recorded. Their values depend on the clock, on how far the server has read
      * ahead, or on the wording of a message.
      */
-    private static final Pattern NOT_STORED =
-            Pattern.compile(".*(PerSecond|Seconds|Age|trend|stateBytes|text|brake|problems|absentGroups)|state");
+    private static final Pattern NOT_STORED = Pattern.compile(
+            ".*(PerSecond|Seconds|Age|trend|stateBytes|text|brake|problems|absentGroups|warning|nextTimes|lastDueAt)|state");
 
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
-    private static final long POLL_MILLIS = 250;
+    private static final long POLL_MILLIS = 100;
 
     static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -69,6 +71,20 @@ final class RestValues {
         }
         return JsonParser.parseString(
                 HTTP.send(request.build(), BodyHandlers.ofString()).body());
+    }
+
+    /** Posts JSON, and returns the response if it is successful. */
+    static JsonObject post(String url, String json) throws IOException, InterruptedException {
+        HttpResponse<String> response = HTTP.send(
+                HttpRequest.newBuilder(URI.create(url))
+                        .header("Content-Type", "application/json")
+                        .POST(BodyPublishers.ofString(json))
+                        .build(),
+                BodyHandlers.ofString());
+        if (response.statusCode() / 100 != 2) {
+            throw new IOException("POST %s failed: %s".formatted(url, response.body()));
+        }
+        return JsonParser.parseString(response.body()).getAsJsonObject();
     }
 
     static void await(String url, Predicate<JsonObject> isAwaited) throws IOException, InterruptedException {

@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.system.kafka.WireClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -18,6 +23,11 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.awaitility.Awaitility;
 
 /** Continues the work that {@link KafkaData} left on a released version. */
@@ -75,6 +85,26 @@ final class KafkaChecks {
             for (int sequence = 0; sequence <= KafkaData.RECORDS; sequence++) {
                 assertThat(KafkaData.produce(client, topic, id, sequence)).isEqualTo(sequence);
             }
+        }
+    }
+
+    static void assertBatchesKeepTheirCodecs(Addresses node, int runNumber) throws IOException {
+        FetchRequestData request = new FetchRequestData()
+                .setTopics(List.of(new FetchTopic()
+                        .setTopic("verbatim-" + runNumber)
+                        .setPartitions(List.of(new FetchPartition().setPartitionMaxBytes(1 << 20)))));
+        try (WireClient client = new WireClient(node.kafka())) {
+            Records fetched = FetchResponse.recordsOrFail(client.call(request, 12, FetchResponseData.class)
+                    .responses()
+                    .get(0)
+                    .partitions()
+                    .get(0));
+            List<CompressionType> codecs = new ArrayList<>();
+            for (RecordBatch batch : fetched.batches()) {
+                codecs.add(batch.compressionType());
+                assertThat(batch).map(SimpleRecord::new).containsExactly(KafkaData.recordsIn(batch.compressionType()));
+            }
+            assertThat(codecs).isEqualTo(KafkaData.CODECS);
         }
     }
 

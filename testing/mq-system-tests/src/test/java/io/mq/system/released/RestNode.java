@@ -32,6 +32,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
 
@@ -47,6 +48,7 @@ public final class RestNode implements Closeable {
     private final Closer parts = Closer.create();
     private Broker broker;
     private Addresses addresses;
+    private AtomicReference<InstantSource> adjustableClock;
 
     private RestNode() {}
 
@@ -57,7 +59,9 @@ public final class RestNode implements Closeable {
 
     /** Starts a node whose clock runs on from the given time. */
     public static RestNode startAt(Instant time, ServerOptions options) throws IOException {
-        RestNode node = launch(options, clockFrom(time));
+        AtomicReference<InstantSource> clock = new AtomicReference<>(clockFrom(time));
+        RestNode node = launch(options, () -> clock.get().instant());
+        node.adjustableClock = clock;
         try {
             node.awaitReady(Duration.ofMinutes(1));
             return node;
@@ -158,6 +162,11 @@ public final class RestNode implements Closeable {
         });
         all.put(NodeSettings.DATA_DIR.key(), options.dataDirectory().toString());
         return ProcessSource.readIsolated(all, Map.of());
+    }
+
+    /** Lets the clock of a node from {@link #startAt} jump forward. */
+    void advanceClock(Duration jump) {
+        adjustableClock.updateAndGet(clock -> InstantSource.offset(clock, jump));
     }
 
     public Broker broker() {
