@@ -128,6 +128,9 @@
                 </includes>
                 <excludes>
                   <exclude>io.mq.client.internal</exclude>
+                  <!-- Only the client creates these statistics, which gain figures. -->
+                  <exclude>io.mq.client.QueueFigures#QueueFigures(java.lang.String,long,long,long,long,long,long,java.time.Duration,long,long,long,long,long,io.mq.client.RedriveProgress)</exclude>
+                  <exclude>io.mq.client.QueueFigures#QueueFigures(java.lang.String,long,long,long,long,long,long,java.time.Duration,long,long,long,long,long,io.mq.client.RedriveProgress,long)</exclude>
                   <!-- It was hidden from the Javadoc, and only mq-jms called it. -->
                   <exclude>io.mq.client.Message#withLenientDeduplicationId(java.lang.String)</exclude>
                 </excludes>

@@ -29,9 +29,19 @@ final class QueueMetricSnapshots {
     private final CounterSnapshot.Builder timedOut = CounterSnapshot.builder()
             .name("mq_queue_timed_out_attempts")
             .help("Attempts that the group's time limit has ended.");
+    private final CounterSnapshot.Builder deadDeleted = CounterSnapshot.builder()
+            .name("mq_queue_deleted_dead_letters")
+            .help("Dead letters that were deleted before they were redriven or discarded.");
 
     private static GaugeSnapshot.Builder gauge(String name, String help) {
         return GaugeSnapshot.builder().name(name).help(help);
+    }
+
+    private static void count(CounterSnapshot.Builder counter, Labels labels, long value) {
+        counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                .labels(labels)
+                .value((double) value)
+                .build());
     }
 
     void add(String group, QueueStatistics queue) {
@@ -39,18 +49,13 @@ final class QueueMetricSnapshots {
         queue.counts().forEach((state, count) -> {
             Labels ofState = labels.add("state", state.toString());
             if (QueueStatistics.FINAL_STATES.contains(state)) {
-                ended.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
-                        .labels(ofState)
-                        .value((double) count)
-                        .build());
+                count(ended, ofState, count);
             } else {
                 messages.dataPoint(StatusCollector.point(ofState, (double) count));
             }
         });
-        timedOut.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
-                .labels(labels)
-                .value((double) queue.attemptsEndedByTimeLimit())
-                .build());
+        count(timedOut, labels, queue.attemptsEndedByTimeLimit());
+        count(deadDeleted, labels, queue.deadDeleted());
         oldest.dataPoint(StatusCollector.point(labels, queue.oldestAge().toMillis() / 1000.0));
         bytes.dataPoint(StatusCollector.point(labels, (double) queue.stateBytes()));
         paused.dataPoint(StatusCollector.point(labels, queue.pausedPartitions()));
@@ -71,6 +76,7 @@ final class QueueMetricSnapshots {
                 paused.build(),
                 ended.build(),
                 timedOut.build(),
+                deadDeleted.build(),
                 rateLimit.build(),
                 concurrencyLimit.build(),
                 throttled.build());

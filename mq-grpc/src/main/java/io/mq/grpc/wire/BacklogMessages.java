@@ -112,6 +112,8 @@ public final class BacklogMessages {
                 .setFiltered(queue.count(DeliveryState.FILTERED))
                 .setExpired(queue.count(DeliveryState.EXPIRED))
                 .setRemoved(queue.count(DeliveryState.REMOVED))
+                .setSkipped(queue.count(DeliveryState.SKIPPED))
+                .setDeadDeleted(queue.deadDeleted())
                 .setOldestAge(Times.toProto(queue.oldestAge()))
                 .setStateBytes(queue.stateBytes())
                 .setRedrive(toProto(queue.redrive()))

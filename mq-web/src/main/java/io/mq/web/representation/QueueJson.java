@@ -294,6 +294,8 @@ public final class QueueJson {
                 "filtered",
                 "expired",
                 "removed",
+                "skipped",
+                "deadDeleted",
                 "stateBytes",
                 "redrive"
             })
@@ -315,7 +317,7 @@ public final class QueueJson {
             @Schema(description = "The age of the oldest message that is neither done nor dead, such as 1500ms")
             String oldestAge,
 
-            @Schema(description = "Counted since the group was created, like filtered, expired and removed")
+            @Schema(description = "Counted since the group was created, like the next five")
             long acknowledged,
 
             long filtered,
@@ -323,6 +325,12 @@ public final class QueueJson {
 
             @Schema(description = "Messages that retention deleted before they were delivered")
             long removed,
+
+            @Schema(description = "Messages that a seek, purge, skip, cancellation or discard has dropped")
+            long skipped,
+
+            @Schema(description = "Dead letters that were deleted before they were redriven or discarded")
+            long deadDeleted,
 
             @Schema(description = "The heap memory that the queue's state uses on each node")
             long stateBytes,
@@ -344,6 +352,8 @@ public final class QueueJson {
                     metrics.count(DeliveryState.FILTERED),
                     metrics.count(DeliveryState.EXPIRED),
                     metrics.count(DeliveryState.REMOVED),
+                    metrics.count(DeliveryState.SKIPPED),
+                    metrics.deadDeleted(),
                     metrics.stateBytes(),
                     RedriveJob.of(metrics.redrive()));
         }

@@ -20,6 +20,7 @@ import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.command.transaction.TransactionParts.AckPart;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
@@ -163,6 +164,27 @@ public final class Backlog {
         if (level >= FeatureLevels.RELEASE_0_7) {
             history.startCountingSkips();
         }
+    }
+
+    /** Sets the topic's current TTL, or {@link Expiry#NEVER}. It also applies to the messages that are already here. */
+    public synchronized void useTopicTtl(long millis) {
+        slots.setTopicTtl(millis);
+    }
+
+    /**
+     * Migrates the messages to feature level 11, which stores only their own expiry times. Messages that may have been
+     * redriven still never expire.
+     */
+    public synchronized void separateTopicTtl(long millis) {
+        boolean hasTtl = millis != Expiry.NEVER;
+        slots.all().filter(slot -> !slot.isRange()).forEach(slot -> {
+            MessageAttributes stored = slot.attributes();
+            if (stored.expiresAt() == Expiry.NEVER && (hasTtl || stored.copy().isPresent())) {
+                slots.setAttributes(slot, stored.ignoringTopicTtl());
+            } else if (hasTtl && stored.expiresAt() == slot.appendedAt + millis) {
+                slots.setAttributes(slot, stored.expiringAt(Expiry.NEVER));
+            }
+        });
     }
 
     /** Notes a new batch of the partition. Returns whether that has changed the backlog. */
@@ -583,6 +605,16 @@ public final class Backlog {
                 .forEach(slot -> slots.setAttributes(slot, slot.attributes().withoutDeadLetters(log)));
     }
 
+    /** Returns the offset of the first dead letter in {@code log} that can be redriven, or {@link Long#MAX_VALUE}. */
+    public synchronized long firstDeadLetter(PartitionId log) {
+        return slots.from(Status.DEAD_LETTERED, 0)
+                .map(slot -> slot.attributes().deadLetter().orElseThrow())
+                .filter(place -> place.log().equals(log))
+                .mapToLong(Place::offset)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     // --- views ---
 
     public synchronized long next() {
@@ -680,6 +712,7 @@ public final class Backlog {
                 behind,
                 new Place(id.partition(), arrival.offset()),
                 attributesOf(arrival),
+                Math.min(attributesOf(arrival).expiresAt(), slots.topicExpiry(arrival.appendedAt())),
                 arrival.isUnreadable() ? OptionalLong.of(arrival.end()) : OptionalLong.empty());
     }
 
@@ -722,6 +755,7 @@ public final class Backlog {
                 slot.status == Status.BLOCKED ? OptionalLong.of(order.blocker(slot).offset) : OptionalLong.empty(),
                 content,
                 slot.attributes(),
+                slots.expiresAt(slot),
                 slot.isRange() ? OptionalLong.of(slot.end()) : OptionalLong.empty());
     }
 

@@ -84,7 +84,8 @@ class CompactAttributes {
                 at(attributes.copy(), copyOffset),
                 attributes.isEdited(),
                 attributes.original(),
-                attributes.isSelected());
+                attributes.isSelected(),
+                attributes.ignoresTopicTtl());
     }
 
     private static Optional<Place> at(Optional<Place> place, long offset) {

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * @param lease the current lease. An expired lease stays here, so that a late ack can still be accepted.
  * @param behind the offset of the message that blocks this message
  * @param content the location of the message's record
+ * @param expiresAt the earlier of the message's own expiry time and the one that the topic's TTL gives
  * @param rangeEnd the exclusive end, if this item stands for a range of messages that the queue could not read
  */
 public record Item(
@@ -25,6 +26,7 @@ public record Item(
         OptionalLong behind,
         Place content,
         MessageAttributes attributes,
+        long expiresAt,
         OptionalLong rangeEnd) {
     /**
      * The reason stored when the broker parks a damaged message. Other nodes, and this node after a restart, recognize
@@ -50,6 +52,7 @@ public record Item(
     public Item part(long fromInclusive, long toExclusive) {
         Place first = new Place(content.log(), fromInclusive);
         OptionalLong end = OptionalLong.of(toExclusive);
-        return new Item(fromInclusive, status, attempts, appendedAt, time, lease, behind, first, attributes, end);
+        return new Item(
+                fromInclusive, status, attempts, appendedAt, time, lease, behind, first, attributes, expiresAt, end);
     }
 }

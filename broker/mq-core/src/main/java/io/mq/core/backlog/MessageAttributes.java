@@ -11,11 +11,13 @@ import java.util.Optional;
 /**
  * The optional attributes of a queued message. Most messages have none.
  *
+ * @param expiresAt the message's own expiry time. Below feature level 11, it also includes the topic's TTL.
  * @param reason the last failure reason that a consumer gave
  * @param copy the location of content that must survive retention, for example after an edit or a redrive
  * @param original the location of the content before the first edit; empty if the message was not edited, or if that
  *     content was trimmed, or deleted with the dead-letter topic
  * @param isSelected whether the message is waiting to be redriven
+ * @param ignoresTopicTtl whether the topic's TTL does not apply, because the message was redriven
  */
 public record MessageAttributes(
         long expiresAt,
@@ -25,19 +27,25 @@ public record MessageAttributes(
         Optional<Place> copy,
         boolean isEdited,
         Optional<Place> original,
-        boolean isSelected) {
+        boolean isSelected,
+        boolean ignoresTopicTtl) {
     /** The heap size, including a few record locations but excluding the text of the reason. */
     static final int HEAP_BYTES = 200;
+
+    // The bits of the stored flags.
+    private static final int SELECTED = 1;
+    private static final int IGNORES_TOPIC_TTL = 2;
 
     static final MessageAttributes NONE = expiring(Expiry.NEVER);
 
     static MessageAttributes expiring(long at) {
         return new MessageAttributes(
-                at, Optional.empty(), "", Optional.empty(), Optional.empty(), false, Optional.empty(), false);
+                at, Optional.empty(), "", Optional.empty(), Optional.empty(), false, Optional.empty(), false, false);
     }
 
     MessageAttributes failed(Optional<Cause> newCause, String newReason) {
-        return new MessageAttributes(expiresAt, newCause, newReason, deadLetter, copy, isEdited, original, isSelected);
+        return new MessageAttributes(
+                expiresAt, newCause, newReason, deadLetter, copy, isEdited, original, isSelected, ignoresTopicTtl);
     }
 
     /**
@@ -47,27 +55,37 @@ public record MessageAttributes(
      */
     MessageAttributes deadLettered(Place place) {
         Optional<Place> edit = copy.filter(any -> isEdited);
-        return new MessageAttributes(expiresAt, cause, "", Optional.of(place), edit, isEdited, original, isSelected);
+        return new MessageAttributes(
+                expiresAt, cause, "", Optional.of(place), edit, isEdited, original, isSelected, ignoresTopicTtl);
     }
 
     MessageAttributes edited(Place before, Place after) {
         Optional<Place> first = isEdited ? original : Optional.of(before);
-        return new MessageAttributes(expiresAt, cause, reason, deadLetter, Optional.of(after), true, first, isSelected);
+        return new MessageAttributes(
+                expiresAt, cause, reason, deadLetter, Optional.of(after), true, first, isSelected, ignoresTopicTtl);
     }
 
     MessageAttributes contentAt(Place place) {
         return new MessageAttributes(
-                expiresAt, cause, reason, deadLetter, Optional.of(place), isEdited, original, isSelected);
+                expiresAt,
+                cause,
+                reason,
+                deadLetter,
+                Optional.of(place),
+                isEdited,
+                original,
+                isSelected,
+                ignoresTopicTtl);
     }
 
     MessageAttributes originalAt(Place place) {
         return new MessageAttributes(
-                expiresAt, cause, reason, deadLetter, copy, isEdited, Optional.of(place), isSelected);
+                expiresAt, cause, reason, deadLetter, copy, isEdited, Optional.of(place), isSelected, ignoresTopicTtl);
     }
 
     MessageAttributes withoutOriginal() {
         return new MessageAttributes(
-                expiresAt, cause, reason, deadLetter, copy, isEdited, Optional.empty(), isSelected);
+                expiresAt, cause, reason, deadLetter, copy, isEdited, Optional.empty(), isSelected, ignoresTopicTtl);
     }
 
     MessageAttributes withoutDeadLetters(PartitionId log) {
@@ -79,11 +97,13 @@ public record MessageAttributes(
                 copy.equals(deadLetter) ? Optional.empty() : copy,
                 isEdited,
                 original.filter(place -> !place.log().equals(log)),
-                isSelected);
+                isSelected,
+                ignoresTopicTtl);
     }
 
     MessageAttributes selected(boolean is) {
-        return new MessageAttributes(expiresAt, cause, reason, deadLetter, copy, isEdited, original, is);
+        return new MessageAttributes(
+                expiresAt, cause, reason, deadLetter, copy, isEdited, original, is, ignoresTopicTtl);
     }
 
     /**
@@ -93,7 +113,24 @@ public record MessageAttributes(
      */
     MessageAttributes redriven() {
         return new MessageAttributes(
-                Expiry.NEVER, Optional.empty(), "", deadLetter, copy.or(() -> deadLetter), isEdited, original, false);
+                Expiry.NEVER,
+                Optional.empty(),
+                "",
+                deadLetter,
+                copy.or(() -> deadLetter),
+                isEdited,
+                original,
+                false,
+                ignoresTopicTtl);
+    }
+
+    MessageAttributes expiringAt(long at) {
+        return new MessageAttributes(
+                at, cause, reason, deadLetter, copy, isEdited, original, isSelected, ignoresTopicTtl);
+    }
+
+    MessageAttributes ignoringTopicTtl() {
+        return new MessageAttributes(expiresAt, cause, reason, deadLetter, copy, isEdited, original, isSelected, true);
     }
 
     boolean isDamaged() {
@@ -116,18 +153,27 @@ public record MessageAttributes(
                 .addOptional(copy, out::add)
                 .add(isEdited)
                 .addOptional(original, out::add)
-                .add(isSelected);
+                .add((isSelected ? SELECTED : 0) | (ignoresTopicTtl ? IGNORES_TOPIC_TTL : 0));
     }
 
     static MessageAttributes unpack(Unpacker in) {
+        long expiresAt = in.nextLong();
+        Optional<Cause> cause = in.nextOptional(() -> in.nextOf(Cause.values()));
+        String reason = in.nextText();
+        Optional<Place> deadLetter = in.nextOptional(in::nextPlace);
+        Optional<Place> copy = in.nextOptional(in::nextPlace);
+        boolean isEdited = in.nextFlag();
+        Optional<Place> original = in.nextOptional(in::nextPlace);
+        int flags = in.nextInt();
         return new MessageAttributes(
-                in.nextLong(),
-                in.nextOptional(() -> in.nextOf(Cause.values())),
-                in.nextText(),
-                in.nextOptional(in::nextPlace),
-                in.nextOptional(in::nextPlace),
-                in.nextFlag(),
-                in.nextOptional(in::nextPlace),
-                in.nextFlag());
+                expiresAt,
+                cause,
+                reason,
+                deadLetter,
+                copy,
+                isEdited,
+                original,
+                (flags & SELECTED) != 0,
+                (flags & IGNORES_TOPIC_TTL) != 0);
     }
 }

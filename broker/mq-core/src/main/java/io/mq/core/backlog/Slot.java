@@ -96,8 +96,13 @@ final class Slot {
         return compactAttributes == null ? MessageAttributes.NONE : compactAttributes.expand();
     }
 
-    long expiresAt() {
-        return compactAttributes == null ? Expiry.NEVER : compactAttributes.expiresAt();
+    /** @param byTopic the expiry time that the topic's TTL gives this message */
+    long expiresAt(long byTopic) {
+        if (compactAttributes == null) {
+            return byTopic;
+        }
+        return Math.min(
+                compactAttributes.expiresAt(), compactAttributes.common.ignoresTopicTtl() ? Expiry.NEVER : byTopic);
     }
 
     boolean hasLease(long leaseId) {
@@ -109,11 +114,11 @@ final class Slot {
     }
 
     /** Returns the time at which the message's lease, delay or TTL runs out. */
-    long dueAt() {
+    long dueAt(long byTopic) {
         return switch (status) {
             case LEASED -> time;
-            case DELAYED -> Math.min(time, expiresAt());
-            case READY, BLOCKED -> expiresAt();
+            case DELAYED -> Math.min(time, expiresAt(byTopic));
+            case READY, BLOCKED -> expiresAt(byTopic);
             case PARKED, DEAD_LETTER_PENDING, DEAD_LETTERED, PREPARED -> Expiry.NEVER;
         };
     }

@@ -54,6 +54,9 @@ final class Slots {
     /** A lower bound on the time at which the next lease, delay or TTL in this queue expires. */
     private long nextDue = Expiry.NEVER;
 
+    /** The topic's current TTL, or {@link Expiry#NEVER}. It is not stored, because the catalog has it. */
+    private long topicTtlMillis = Expiry.NEVER;
+
     /** Caches the most recently used page, which the next access usually needs too. May be null. */
     private Page recent;
 
@@ -173,7 +176,7 @@ final class Slots {
     private void enter(Page page, Slot slot) {
         count(page, slot, 1);
         floors[slot.status.ordinal()] = Math.min(floors[slot.status.ordinal()], slot.offset);
-        page.nextDue = Math.min(page.nextDue, slot.dueAt());
+        page.nextDue = Math.min(page.nextDue, dueAt(slot));
         nextDue = Math.min(nextDue, page.nextDue);
     }
 
@@ -264,6 +267,30 @@ final class Slots {
         return pages.values().stream().flatMap(page -> page.slots.stream());
     }
 
+    long topicExpiry(long appendedAt) {
+        return topicTtlMillis == Expiry.NEVER ? Expiry.NEVER : appendedAt + topicTtlMillis;
+    }
+
+    long expiresAt(Slot slot) {
+        return slot.expiresAt(topicExpiry(slot.appendedAt));
+    }
+
+    long dueAt(Slot slot) {
+        return slot.dueAt(topicExpiry(slot.appendedAt));
+    }
+
+    void setTopicTtl(long millis) {
+        if (millis == topicTtlMillis) {
+            return;
+        }
+        topicTtlMillis = millis;
+        nextDue = Expiry.NEVER;
+        for (Page page : pages.values()) {
+            page.nextDue = page.slots.stream().mapToLong(this::dueAt).min().orElseThrow();
+            nextDue = Math.min(nextDue, page.nextDue);
+        }
+    }
+
     boolean mayBeDue(long now) {
         return nextDue <= now;
     }
@@ -279,10 +306,10 @@ final class Slots {
             if (page.nextDue <= now) {
                 page.nextDue = Expiry.NEVER;
                 for (Slot slot : page.slots) {
-                    if (slot.dueAt() <= now) {
+                    if (dueAt(slot) <= now) {
                         due.add(slot);
                     } else {
-                        page.nextDue = Math.min(page.nextDue, slot.dueAt());
+                        page.nextDue = Math.min(page.nextDue, dueAt(slot));
                     }
                 }
             }

@@ -84,7 +84,7 @@ final class Transitions {
             for (Slot slot : slots.takeDue(now)) {
                 // Check that the slot is still due. An earlier iteration may have revoked its lease by timing out a
                 // message with the same key.
-                if (slot.dueAt() <= now) {
+                if (slots.dueAt(slot) <= now) {
                     timeOut(slot, now, retries);
                 }
             }
@@ -92,7 +92,7 @@ final class Transitions {
     }
 
     private void timeOut(Slot slot, long now, RetryPolicy retries) {
-        if (slot.status != Status.LEASED && slot.expiresAt() <= now) {
+        if (slot.status != Status.LEASED && slots.expiresAt(slot) <= now) {
             end(slot, DeliveryState.EXPIRED);
         } else if (slot.status == Status.LEASED) {
             expireLease(slot, slot.attributes().reason(), now, retries);
@@ -323,7 +323,8 @@ final class Transitions {
     DeliveryState requeue(Slot slot) {
         release(slot);
         slot.attempts = 0;
-        slots.setAttributes(slot, slot.attributes().redriven());
+        MessageAttributes redriven = slot.attributes().redriven();
+        slots.setAttributes(slot, level >= FeatureLevels.RELEASE_0_7 ? redriven.ignoringTopicTtl() : redriven);
         protectFromRetention(slot);
         return slot.status.deliveryState();
     }

@@ -29,17 +29,19 @@ public final class Expiry {
         return ttl.isZero() ? NEVER : appendTimeMillis + ttl.toMillis();
     }
 
-    /**
-     * Returns the earliest of the times that the topic's TTL, the message's TTL and its expiry header give. The headers
-     * of a dead letter are ignored.
-     */
+    /** Returns the earlier of the message's own expiry time and the one that the topic's TTL gives. */
     public static long of(Topic topic, Record record, long appendTimeMillis) {
-        long expiry = of(topic, appendTimeMillis);
+        return Math.min(of(topic, appendTimeMillis), own(topic, record, appendTimeMillis));
+    }
+
+    /** Returns the earlier of the times that the message's TTL and its expiry header give. Dead letters have none. */
+    public static long own(Topic topic, Record record, long appendTimeMillis) {
+        long expiry = NEVER;
         String absolute = record.lastHeaderValue(Record.EXPIRES_HEADER);
         if (absolute != null
                 && EPOCH_MILLIS.matcher(absolute).matches()
                 && !topic.name().endsWith(Names.DEAD_LETTER_SUFFIX)) {
-            expiry = Math.min(expiry, Long.parseLong(absolute));
+            expiry = Long.parseLong(absolute);
         }
         // Avoids decoding all headers of a record that has no TTL header.
         if (record.lastHeaderValue(HEADER) == null) {

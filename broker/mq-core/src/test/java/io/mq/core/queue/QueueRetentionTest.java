@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which messages queues keep when retention runs, the disk is full or their dead letters are deleted. */
 @Tag("slow")
@@ -88,6 +89,43 @@ class QueueRetentionTest extends QueueFixture {
                 .cause()
                 .isInstanceOfSatisfying(
                         BrokerException.class, e -> assertThat(e.reason()).isEqualTo(reason));
+    }
+
+    @Test
+    void keepUnsettledKeepsDeadLettersUntilTheyAreHandled() throws IOException {
+        keepUnsettled();
+        publish(record("invoice"));
+        settle(receive(1), Action.REJECT);
+
+        passRetention();
+        fixture.restart();
+
+        assertThat(logStart(TOPIC)).isOne();
+        assertThat(statistics().count(DeliveryState.DEAD)).isOne();
+        redrive(RedriveRequest.Action.START);
+        List<LeasedMessage> redriven = receive(1);
+        assertThat(texts(redriven)).containsExactly("invoice");
+        settle(redriven, Action.ACK);
+        await().until(() -> logStart(DEAD_LETTERS) == 1);
+        assertThat(statistics().deadDeleted()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void groupCountsTheDeadLettersThatRetentionDeletes(boolean isOwnRetention) throws IOException {
+        publish(record("invoice"));
+        settle(receive(1), Action.REJECT);
+        if (isOwnRetention) {
+            keepUnsettled();
+            TopicConfig day = TopicConfig.DEFAULTS.with(TopicSetting.RETENTION, Duration.ofDays(1));
+            fixture.broker().topics().alter(DEAD_LETTERS, 0, day).join();
+        }
+
+        fixture.passTime(BEYOND_RETENTION);
+
+        awaitCount(DeliveryState.DEAD, 0);
+        fixture.restart();
+        assertThat(statistics().deadDeleted()).isOne();
     }
 
     @ParameterizedTest

@@ -120,7 +120,7 @@ final class World {
             if (machine.hasLimit()) {
                 topic.allowEviction();
             }
-            if (scenario.has(Feature.NODE_WIDE_RETENTION)) {
+            if (scenario.has(Feature.NODE_WIDE_RETENTION) && !topic.keepsDeadLetters()) {
                 topic.groups().forEach(ModelGroup::mayHaveLostDeadLetters);
             }
         }

@@ -272,14 +272,38 @@ final class RetentionEnforcer {
         if (config.cleanupPolicy() == CleanupPolicy.COMPACT) {
             return log.start();
         }
-        long newStart = Retention.newStart(
-                log,
-                config.retention().orElse(defaults.retention()),
-                config.retentionBytes().orElse(defaults.retentionBytes()),
-                clock.instant());
+        long newStart = startByLimits(config, defaults.retention(), defaults.retentionBytes(), log);
+        if (newStart > log.start() && holdsUnsettledDeadLetters(topic)) {
+            // Only a limit that was set for the dead-letter topic itself is a request to delete unhandled dead letters.
+            long requested = startByLimits(config, TopicConfig.FOREVER, TopicConfig.UNLIMITED, log);
+            newStart = Math.max(requested, Math.min(newStart, firstDeadLetter(topic, id)));
+        }
         return newStart > log.start() && config.get(TopicSetting.KEEP_UNSETTLED).orElse(false)
                 ? Math.min(newStart, firstUnsettled(topic, id))
                 : newStart;
+    }
+
+    private long startByLimits(TopicConfig config, Duration defaultRetention, long defaultBytes, SegmentLog log)
+            throws IOException {
+        return Retention.newStart(
+                log,
+                config.retention().orElse(defaultRetention),
+                config.retentionBytes().orElse(defaultBytes),
+                clock.instant());
+    }
+
+    private boolean holdsUnsettledDeadLetters(Topic topic) {
+        return Names.originOfDeadLetters(topic.name())
+                .flatMap(shards.state()::topic)
+                .flatMap(origin -> origin.config().get(TopicSetting.KEEP_UNSETTLED))
+                .orElse(false);
+    }
+
+    private long firstDeadLetter(Topic deadLetters, PartitionId id) {
+        return shards.state().backlogsUsing(deadLetters, id).stream()
+                .mapToLong(backlog -> backlog.firstDeadLetter(id))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /**

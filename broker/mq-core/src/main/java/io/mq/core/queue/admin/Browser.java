@@ -144,7 +144,7 @@ final class Browser {
             if (record.isEmpty()) {
                 return;
             }
-            if ((isWaiting && item.attributes().expiresAt() <= context.now())
+            if ((isWaiting && item.expiresAt() <= context.now())
                     || !record.get().matches(request.selector(), item.attempts() + 1)) {
                 scannedBytes += RecordCodec.weightOf(record.get().record());
                 return;

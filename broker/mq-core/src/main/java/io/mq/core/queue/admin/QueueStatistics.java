@@ -20,6 +20,7 @@ import java.util.Map;
  *     cumulative number of done, filtered, expired, removed and skipped messages
  * @param oldestAge the age of the oldest message that is neither done nor dead; zero if there is none
  * @param stateBytes the heap that the group's state uses on each node
+ * @param deadDeleted the dead messages that left the group because their dead letters were deleted
  * @param pauses human-readable reasons why partitions are paused; a long list is shortened
  */
 public record QueueStatistics(
@@ -28,6 +29,7 @@ public record QueueStatistics(
         Duration oldestAge,
         long stateBytes,
         long attemptsEndedByTimeLimit,
+        long deadDeleted,
         RedriveProgress redrive,
         int pausedPartitions,
         List<String> pauses) {
@@ -72,6 +74,9 @@ public record QueueStatistics(
                         .mapToLong(backlog -> backlog.footprint().used())
                         .sum(),
                 backlogs.stream().mapToLong(Backlog::attemptsEndedByTimeLimit).sum(),
+                backlogs.stream()
+                        .mapToLong(backlog -> backlog.total(DeliveryState.DEAD))
+                        .sum(),
                 backlogs.stream().map(Backlog::redriveProgress).reduce(RedriveProgress.NONE, RedriveProgress::plus),
                 pauses.size(),
                 PartitionStalls.abridged(topic, pauses));

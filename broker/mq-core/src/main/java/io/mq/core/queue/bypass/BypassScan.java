@@ -8,7 +8,6 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Sha256;
 import io.mq.core.message.Topic;
-import io.mq.core.queue.context.Intake;
 import io.mq.core.queue.context.KeyReader;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StoredRecords.Stored;
@@ -143,7 +142,7 @@ final class BypassScan {
                 if (message.isEmpty()) {
                     filtered.add(offset);
                 } else if (plan.tryTake(key, offset)) {
-                    arrivals.add(Intake.arrival(topic, offset, message.get(), digest));
+                    arrivals.add(context.intake().arrival(topic, offset, message.get(), digest));
                 }
             }
             position = offset + 1;

@@ -358,8 +358,11 @@ public final class Intake {
                 : new Arrival(place.offset(), 0, 0, appendedAt, 0);
     }
 
-    public static Arrival arrival(Topic topic, long offset, Stored stored, MessageDigest digest) {
-        long expiry = Expiry.of(topic, stored.record(), stored.appendedAt());
+    public Arrival arrival(Topic topic, long offset, Stored stored, MessageDigest digest) {
+        // From feature level 11, the backlog applies the topic's current TTL itself.
+        long expiry = host.hasLevel(FeatureLevels.RELEASE_0_7)
+                ? Expiry.own(topic, stored.record(), stored.appendedAt())
+                : Expiry.of(topic, stored.record(), stored.appendedAt());
         long key = stored.record().key().map(bytes -> digestOf(bytes, digest)).orElse(0L);
         // An absolute expiry time can equal the append time, but a TTL of 0 would mean that there is none.
         long ttlMillis = expiry > stored.appendedAt() ? expiry - stored.appendedAt() : -1;

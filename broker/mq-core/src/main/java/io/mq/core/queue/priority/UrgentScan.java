@@ -249,7 +249,7 @@ final class UrgentScan {
         if (key.isPresent() && !takesKeys) {
             firstPassedOver = Math.min(firstPassedOver, offset);
         } else if (message.matches(filter, new Place(partition, offset))) {
-            Arrival arrival = Intake.arrival(topic, offset, message, digest);
+            Arrival arrival = context.intake().arrival(topic, offset, message, digest);
             candidates.put(offset, arrival);
             if (key.isPresent()) {
                 keyHashes.set(filterBit(key.get()));

@@ -13,6 +13,8 @@ import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.StoredRow;
 import io.mq.core.state.table.TableChanges;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -30,8 +32,16 @@ public final class FeatureLevel implements StatePart {
     /** The key of the feature level in {@link #NUMBERS}. */
     public static final String LEVEL = "feature_level";
 
+    private record Migration(int level, Runnable change) {}
+
+    private final List<Migration> migrations = new ArrayList<>();
     private final TableChanges<String, Long> changes = new TableChanges<>();
     private volatile int level = FeatureLevels.FIRST;
+
+    /** Registers a change of stored state that runs once, when the shard reaches {@code newLevel}. */
+    public void migrateAt(int newLevel, Runnable migration) {
+        migrations.add(new Migration(newLevel, migration));
+    }
 
     public int level() {
         return level;
@@ -45,6 +55,9 @@ public final class FeatureLevel implements StatePart {
     private Integer raise(RaiseLevelCommand command) {
         requireKnown(command.level());
         if (command.level() > level) {
+            migrations.stream()
+                    .filter(migration -> level < migration.level && migration.level <= command.level())
+                    .forEach(migration -> migration.change.run());
             level = command.level();
             putNumber(LEVEL, level);
         }

@@ -27,6 +27,9 @@ public interface StatePart {
     /** Prepares a topic's new partitions, from {@code firstPartition} on. Called before they become visible. */
     default void addPartitions(Topic topic, int firstPartition) throws IOException {}
 
+    /** Applies the settings of a new, changed or loaded topic. */
+    default void topicChanged(Topic topic) {}
+
     /** Removes this part's data for a deleted topic. */
     void removeTopic(Topic topic);
 }

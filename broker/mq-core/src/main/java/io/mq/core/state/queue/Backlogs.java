@@ -19,6 +19,7 @@ import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.command.transaction.TransactionParts.AckPart;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
@@ -82,6 +83,33 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
         this.offsets = offsets;
         this.level = level;
         this.listener = listener;
+        level.migrateAt(
+                FeatureLevels.RELEASE_0_7,
+                () -> byId.values().forEach(backlog -> {
+                    backlog.separateTopicTtl(topicTtlMillis(backlog));
+                    backlog.useTopicTtl(topicTtlMillis(backlog));
+                    changed(backlog);
+                }));
+    }
+
+    private long topicTtlMillis(Backlog backlog) {
+        return catalog.find(backlog.id().partition().topicId())
+                .map(topic -> Expiry.of(topic, 0))
+                .orElse(Expiry.NEVER);
+    }
+
+    private void useTopicTtl(Backlog backlog) {
+        if (level.level() >= FeatureLevels.RELEASE_0_7) {
+            backlog.useTopicTtl(topicTtlMillis(backlog));
+        }
+    }
+
+    @Override
+    public void topicChanged(Topic topic) {
+        IntStream.range(0, topic.partitions())
+                .mapToObj(partition -> byPartition.getOrDefault(topic.partition(partition), Set.of()))
+                .flatMap(Set::stream)
+                .forEach(this::useTopicTtl);
     }
 
     /**
@@ -92,6 +120,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
         return findStored(queue)
                 .or(() -> offsets.find(queue.group(), queue.partition()).map(start -> {
                     Backlog backlog = Backlog.beginning(queue, start.offset());
+                    useTopicTtl(backlog);
                     logs.find(queue.partition())
                             .filter(log -> log.start() > start.offset())
                             .ifPresent(log -> backlog.truncated(queue.partition(), log.start()));

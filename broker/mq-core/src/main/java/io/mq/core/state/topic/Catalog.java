@@ -230,6 +230,7 @@ public final class Catalog implements StatePart {
         } else if (hadExtended) {
             extendedSettings.remove(topic.id());
         }
+        parts.forEach(part -> part.topicChanged(topic));
         listener.get().topicChanged(topic);
         return topic;
     }
@@ -266,6 +267,7 @@ public final class Catalog implements StatePart {
     public void load(StateImage image) {
         nextId = image.nextTopicId();
         topicsOf(image).forEach(this::addToIndexes);
+        byId.values().forEach(topic -> parts.forEach(part -> part.topicChanged(topic)));
     }
 
     /** Returns a checkpoint's topics, joined with their placements and extended settings from the other tables. */

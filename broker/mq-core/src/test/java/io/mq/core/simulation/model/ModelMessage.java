@@ -61,9 +61,6 @@ public final class ModelMessage {
     /** How often an idempotent producer has sent it. */
     private int sends;
 
-    /** The shortest time to live that has applied. A queue keeps it even if the topic's setting changes. */
-    long ttlMillisMin;
-
     boolean mayBeAppended;
     boolean mayBeDeleted;
     boolean mayBeEvicted;
@@ -95,7 +92,6 @@ public final class ModelMessage {
         this.topic = topic;
         this.partition = partition;
         this.content = content;
-        this.ttlMillisMin = content.ttlMillis;
         this.isScheduled = delayMillis > 0;
         this.delayMillis = delayMillis;
         this.appendMillisMin = topic.clock.millis() + delayMillis;

@@ -111,8 +111,7 @@ public final class ModelTopic {
                 continue;
             }
             long age = now - message.appendMillisMin;
-            message.ttlMillisMin = Math.min(message.ttlMillisMin, applied.ttlMillis());
-            message.mayBeExpired |= age >= message.ttlMillisMin;
+            message.mayBeExpired |= age >= Math.min(message.content.ttlMillis(), applied.ttlMillis());
             message.mayBeEvicted |= age >= applied.localRetentionMillis();
             message.mayBeDeleted = message.mayBeDeleted
                     || ((age >= applied.retentionMillis()
@@ -120,6 +119,13 @@ public final class ModelTopic {
                                     || (applied.deleteSettled() && mayBeFinished(message, group -> true)))
                             && !(applied.keepUnsettled() && isUnsettled(message)));
         }
+    }
+
+    /** Returns whether all settings that may be in force exempt the dead letters from the node's retention. */
+    public boolean keepsDeadLetters() {
+        return rulesUntil.entrySet().stream()
+                .allMatch(entry ->
+                        entry.getValue() != Long.MAX_VALUE || entry.getKey().keepUnsettled());
     }
 
     private boolean isUnsettled(ModelMessage message) {
