@@ -4,9 +4,11 @@ import io.mq.core.broker.kafka.RecordBuffer;
 import io.mq.core.session.Session;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.requests.RequestContext;
 
 /**
@@ -32,6 +34,12 @@ public interface Call {
 
     /** Describes the request in the form that Kafka's group coordinator takes. */
     RequestContext context();
+
+    /**
+     * Returns the error for the batches that were cut down to their headers, if this is a Produce request that exceeded
+     * the size limit.
+     */
+    Optional<RecordTooLargeException> oversize();
 
     /** Returns the connection's executor. It runs one task at a time, in order, on shared threads: never block it. */
     Executor worker();

@@ -71,6 +71,7 @@ final class Production {
     private final FirstBatches firstBatches;
     private final ProduceRequestData request;
     private final ThrottledWarning oversized;
+    private final Optional<RecordTooLargeException> cutError;
     private final boolean storesVerbatim;
     private final ProduceResponseData response = new ProduceResponseData();
     private final Queue<Append> unsent = new ArrayDeque<>();
@@ -105,6 +106,7 @@ final class Production {
                         Login.of(call).isJavaClient()));
         this.request = request;
         this.oversized = oversized;
+        this.cutError = call.oversize();
         this.storesVerbatim = storesVerbatim;
     }
 
@@ -236,7 +238,8 @@ final class Production {
 
         private Optional<RecordBatch> convert(int bytesMax) {
             requireAcceptable();
-            ProducedBatch produced = ProducedBatch.of(sent.records(), call.version());
+            Optional<ProducedBatch> cut = cutError.flatMap(error -> ProducedBatch.findCut(sent.records()));
+            ProducedBatch produced = cut.orElseGet(() -> ProducedBatch.of(sent.records(), call.version()));
             boolean isIdempotent = produced.producerId() != 0;
             // A large batch is converted twice.
             if (isIdempotent && position == null) {
@@ -249,6 +252,9 @@ final class Production {
                 first = null;
             } else if (isIdempotent) {
                 firstBatches.requireMayStart(name, first);
+            }
+            if (cut.isPresent()) {
+                throw cutError.orElseThrow();
             }
             return InboundConverter.convert(
                     produced,

@@ -12,6 +12,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.ProduceRequest;
 
 /** A batch from a Kafka producer, whose header and checksum are valid. Its records have not been read yet. */
@@ -48,6 +49,22 @@ public final class ProducedBatch {
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new InvalidRecordException("the batch header is malformed: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns a batch that has nothing but a header, of which only the producer and the sequence number may be read. */
+    public static Optional<ProducedBatch> findCut(BaseRecords sent) {
+        int headerBytes = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
+        if (!(sent instanceof MemoryRecords records) || records.sizeInBytes() != headerBytes) {
+            return Optional.empty();
+        }
+        ByteBuffer header =
+                ByteBuffer.allocate(headerBytes).put(records.buffer()).flip();
+        header.putInt(Records.SIZE_OFFSET, headerBytes - Records.LOG_OVERHEAD);
+        return header.get(Records.MAGIC_OFFSET) == DefaultRecordBatch.CURRENT_MAGIC_VALUE
+                        && MemoryRecords.readableRecords(header).batchIterator().next()
+                                instanceof DefaultRecordBatch batch
+                ? Optional.of(new ProducedBatch(batch, ByteBuffer.allocate(0)))
+                : Optional.empty();
     }
 
     private static void requireValidHeader(DefaultRecordBatch batch) {

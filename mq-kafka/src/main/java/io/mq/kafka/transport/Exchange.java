@@ -15,11 +15,13 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -321,6 +323,20 @@ final class Exchange implements Call {
                 SecurityProtocol.PLAINTEXT,
                 ClientInformation.EMPTY,
                 false);
+    }
+
+    @Override
+    public Optional<RecordTooLargeException> oversize() {
+        int bytesMax = connection.shared().config().frameBytesMax();
+        if (frame.sentBytes() <= bytesMax) {
+            return Optional.empty();
+        }
+        return Optional.of(new RecordTooLargeException(
+                "the request has %d bytes, but the limit is %d for a request and %d for a message; send smaller records, lower max.request.size, or raise mq.limits.message-bytes-max"
+                        .formatted(
+                                frame.sentBytes(),
+                                bytesMax,
+                                session().kafkaRecords().limits().messageBytesMax())));
     }
 
     @Override

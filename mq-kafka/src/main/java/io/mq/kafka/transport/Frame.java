@@ -8,11 +8,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 final class Frame {
 
     private final MemoryAccount account;
+    private final int sentBytes;
     private ByteBuffer bytes;
     private long chargedBytes;
 
-    /** Takes over a charge of {@code size} bytes to the account. */
-    Frame(int size, MemoryAccount account) {
+    /**
+     * Takes over a charge of {@code size} bytes to the account.
+     *
+     * @param sentBytes more than {@code size} if the frame gets an {@link OversizedProduce}
+     */
+    Frame(int size, int sentBytes, MemoryAccount account) {
+        this.sentBytes = sentBytes;
         this.account = account;
         this.chargedBytes = size;
         this.bytes = ByteBuffer.allocate(size);
@@ -20,6 +26,10 @@ final class Frame {
 
     ByteBuffer bytes() {
         return bytes;
+    }
+
+    int sentBytes() {
+        return sentBytes;
     }
 
     boolean isProduce() {

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Cuts a connection's bytes into frames. It reserves a frame's memory before it reads the frame, and reads at most
@@ -29,6 +30,9 @@ final class FrameReader {
     /** Larger reads from the socket are no faster. */
     private static final int READ_BYTES_MAX = 256 << 10;
 
+    /** Above librdkafka's maximum. A larger size is more likely to be the start of another protocol. */
+    private static final int OVERSIZED_BYTES_MAX = 1 << 30;
+
     private final ListenerResources shared;
     private final ClientClock clock;
     private final Executor loop;
@@ -36,11 +40,17 @@ final class FrameReader {
     private final Deque<ByteBuf> unread = new ArrayDeque<>();
     private final ByteBuffer size = ByteBuffer.allocate(Integer.BYTES);
 
+    /** Read ahead only if the frame exceeds the limit. */
+    private final ByteBuffer apiKey = ByteBuffer.allocate(Short.BYTES);
+
     /** Not null while the next frame waits for memory. */
     private Reservation reservation;
 
     /** Not null while a frame is arriving. */
     private Frame frame;
+
+    /** Not null while a frame that exceeds the limit is arriving. */
+    private OversizedProduce oversized;
 
     private long frameStartNanos;
     private long readNanos;
@@ -62,11 +72,15 @@ final class FrameReader {
                     @Override
                     public int guess() {
                         return SMALL_BYTES
-                                + (frame == null ? 0 : Math.min(frame.bytes().remaining(), READ_BYTES_MAX));
+                                + (frame == null ? 0 : Math.min(frame.sentBytes() - receivedBytes(), READ_BYTES_MAX));
                     }
                 };
             }
         };
+    }
+
+    private int receivedBytes() {
+        return oversized == null ? frame.bytes().position() : oversized.receivedBytes();
     }
 
     void add(ByteBuf bytes) {
@@ -91,7 +105,7 @@ final class FrameReader {
     boolean isStalled(long nowNanos) {
         return frame != null
                 && ListenerResources.isTooSlow(
-                        frame.bytes().position(),
+                        Math.min(receivedBytes(), frame.bytes().capacity()),
                         nowNanos - frameStartNanos,
                         nowNanos - Math.max(frameStartNanos, readNanos))
                 && ListenerResources.isScarce(shared.requests());
@@ -107,25 +121,42 @@ final class FrameReader {
         if (!fill(size)) {
             return null;
         }
-        if (frame == null) {
-            frame = allocate(size.getInt(0), login, isIdle);
-            frameStartNanos = clock.nanos();
+        if (frame == null && !tryStart(size.getInt(0), login, isIdle)) {
+            return null;
         }
-        if (frame == null || !fill(frame.bytes())) {
+        if (!(oversized == null ? fill(frame.bytes()) : fillOversized())) {
             return null;
         }
         Frame complete = frame;
         frame = null;
+        oversized = null;
         size.clear();
+        apiKey.clear();
         complete.bytes().flip();
         return complete;
     }
 
-    private Frame allocate(int bytes, Login login, boolean isIdle) {
+    private boolean tryStart(int sentBytes, Login login, boolean isIdle) {
         int bytesMax = shared.config().frameBytesMax();
-        if (bytes <= 0 || bytes > bytesMax) {
-            throw new OversizedRequestException(bytes, bytesMax);
+        boolean isOversized = sentBytes > bytesMax;
+        if (sentBytes <= 0 || sentBytes > Math.max(bytesMax, OVERSIZED_BYTES_MAX)) {
+            throw new OversizedRequestException(sentBytes, bytesMax);
         }
+        if (isOversized && !fill(apiKey)) {
+            return false;
+        }
+        if (isOversized && apiKey.getShort(0) != ApiKeys.PRODUCE.id) {
+            throw new OversizedRequestException(sentBytes, bytesMax);
+        }
+        frame = allocate(Math.min(sentBytes, bytesMax), sentBytes, login, isIdle);
+        frameStartNanos = clock.nanos();
+        if (frame != null && isOversized) {
+            oversized = new OversizedProduce(sentBytes, frame.bytes().put(apiKey.array()));
+        }
+        return frame != null;
+    }
+
+    private Frame allocate(int bytes, int sentBytes, Login login, boolean isIdle) {
         if (!login.isAuthenticated() && bytes > UNAUTHENTICATED_BYTES_MAX) {
             // A client with a certificate may begin with a large Produce request.
             login.signInWithoutSasl();
@@ -135,13 +166,13 @@ final class FrameReader {
             if (!shared.tryAcquireForConnection(bytes)) {
                 throw shared.connections().refusal();
             }
-            return new Frame(bytes, shared.connections());
+            return new Frame(bytes, sentBytes, shared.connections());
         }
         MemoryAccount account = shared.requests();
         if (reservation == null) {
             if (isIdle && bytes <= SMALL_BYTES && account.used() < account.limit() + account.limit() / 4) {
                 account.charge(bytes);
-                return new Frame(bytes, account);
+                return new Frame(bytes, sentBytes, account);
             }
             reservation = ListenerResources.reserve(account, bytes);
             if (!reservation.isGranted()) {
@@ -154,7 +185,7 @@ final class FrameReader {
         account.charge(bytes);
         reservation.close();
         reservation = null;
-        return new Frame(bytes, account);
+        return new Frame(bytes, sentBytes, account);
     }
 
     private boolean fill(ByteBuffer target) {
@@ -168,6 +199,16 @@ final class FrameReader {
             }
         }
         return !target.hasRemaining();
+    }
+
+    private boolean fillOversized() {
+        while (!oversized.isComplete() && hasUnread()) {
+            oversized.read(unread.element());
+            if (!unread.element().isReadable()) {
+                unread.remove().release();
+            }
+        }
+        return oversized.isComplete();
     }
 
     /** Keeps only the unread bytes, instead of the large buffer that they arrived in. */
@@ -189,6 +230,7 @@ final class FrameReader {
         if (frame != null) {
             frame.release();
             frame = null;
+            oversized = null;
         }
     }
 }

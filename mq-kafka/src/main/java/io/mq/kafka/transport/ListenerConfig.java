@@ -13,10 +13,7 @@ import java.time.Duration;
 public record ListenerConfig(
         HostAndPort address, int frameBytesMax, int connectionsMax, Duration idleTimeout, Duration shutdownGrace) {
 
-    /**
-     * The allowance for the rest of a request with the largest message. It also lets a message that is somewhat too
-     * large get its error, instead of a closed connection.
-     */
+    /** The allowance for the rest of a request with the largest message. */
     private static final int FRAME_OVERHEAD_BYTES = 4 << 20;
 
     /** @throws StartupException if the listener's settings are inconsistent with each other */

@@ -14,6 +14,7 @@ import static io.mq.kafka.record.DataRequests.values;
 import static org.apache.kafka.common.record.internal.DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET;
 import static org.apache.kafka.common.record.internal.DefaultRecordBatch.RECORDS_COUNT_OFFSET;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
@@ -42,14 +43,18 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -178,6 +183,64 @@ class ProduceTest {
         assertThat(produced(client).baseOffset()).isOne();
         assertThat(values(kafka, topic)).singleElement().asString().hasSize(limit);
         await().until(() -> kafka.broker().memory().account(Share.LARGE_READS).used() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 8, 9, PRODUCE})
+    void requestAboveTheLimitLosesOnlyTheBatchesThatDoNotFit(int version) {
+        String before = topic(kafka);
+        String after = topic(kafka);
+        ProduceRequestData request = produce(before, batch("before"));
+        request.topicData()
+                .add(produce(topic, oversized()).topicData().iterator().next().duplicate());
+        request.topicData()
+                .add(produce(after, batch("after"))
+                        .topicData()
+                        .iterator()
+                        .next()
+                        .duplicate());
+        if (version >= 9) {
+            request.topicData().iterator().next().unknownTaggedFields().add(new RawTaggedField(200, new byte[300]));
+        }
+
+        client.send(request, version);
+        client.send(produce(topic, batch("next")), version);
+
+        assertThat(client.<ProduceResponseData>receive().responses())
+                .extracting(results -> error(results.partitionResponses().get(0)))
+                .containsExactly(Errors.NONE, Errors.MESSAGE_TOO_LARGE, Errors.NONE);
+        assertThat(produced(client).baseOffset()).isZero();
+        assertThat(Stream.of(before, topic, after).flatMap(name -> values(kafka, name).stream()))
+                .containsExactly("before", "next", "after");
+        await().until(() ->
+                kafka.broker().memory().account(Share.KAFKA_REQUESTS).used() == 0);
+    }
+
+    @Test
+    void requestAboveTheLimitNamesItAndIsNotOvertaken() {
+        MemoryRecords first = MemoryRecords.withIdempotentRecords(
+                Compression.NONE, 77, (short) 0, 0, new SimpleRecord(new byte[8 << 20]));
+
+        assertThat(produce(client, topic, first).errorMessage())
+                .contains(
+                        "the limit is 7340032 for a request and 3145728 for a message", "mq.limits.message-bytes-max");
+        assertThat(error(idempotent(77, 0, 1, "second"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
+
+    @Test
+    void javaProducerContinuesAfterARecordAboveTheRequestLimit() throws Exception {
+        var producer = kafka.producer("max.request.size=20000000");
+
+        var large = producer.send(new ProducerRecord<>(topic, new byte[13 << 20]));
+        // The producer would put a record of a few bytes into the same batch, even after a split.
+        var small = producer.send(new ProducerRecord<>(topic, new byte[100]));
+
+        assertThatThrownBy(large::get).hasCauseInstanceOf(RecordTooLargeException.class);
+        assertThat(small.get().offset()).isZero();
+    }
+
+    private static MemoryRecords oversized() {
+        return MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[8 << 20]));
     }
 
     @Test
