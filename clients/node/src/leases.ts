@@ -30,6 +30,8 @@ export class Lease {
   started = false;
   /** Whether the token is newer than the handler. */
   redelivered = false;
+  /** Whether a nack of that newer token would dead-letter the job. */
+  isLast = false;
   /** Whether the worker has logged that the handler ignores the time limit. */
   warned = false;
   settlement: pb.Settlement | undefined;
@@ -47,6 +49,11 @@ export class Lease {
   isFresh(now: number): boolean {
     const { duration, timeLimit, receivedAt } = this.response;
     return !this.refused && now - this.renewedAt <= duration / 2 && now - receivedAt <= timeLimit / 10;
+  }
+
+  /** Whether the handler has reached the time limit, but the token came too early to have waited for that. */
+  owesBackoff(now: number): boolean {
+    return now >= this.deadline && this.deadline - this.response.receivedAt > this.response.timeLimit / 10;
   }
 
   /** Whether a request must renew first. An expired lease accepts only an ack until a renewal revives it. */
@@ -95,7 +102,10 @@ export class HeldLeases {
     const leases: Lease[] = [];
     for (const message of leased.messages) {
       const earlier = this.#latestById.get(message.messageId);
-      if (earlier && this.#tryJoin(earlier, message.token, response)) continue;
+      if (earlier && this.#tryJoin(earlier, message.token, response)) {
+        earlier.isLast = leased.maxAttempts > 0 && message.deliveryAttempt >= leased.maxAttempts;
+        continue;
+      }
       const lease = new Lease(new Job(message), message.token, response);
       this.#held.set(lease.token, lease);
       this.#latestById.set(message.messageId, lease);
@@ -129,14 +139,18 @@ export class HeldLeases {
   /** Settles a job whose handler has ended. One that knew of the loss may have quit early, and uses an attempt. */
   finish(lease: Lease, outcome: pb.Settlement, now: number): void {
     lease.job.holdUntil(Infinity, Infinity);
-    if (!lease.job.hasNoticedLoss || outcome.action === 'REJECT' || outcome.delay) {
+    if (!lease.job.hasNoticedLoss || outcome.action === 'REJECT') {
       this.settle(lease, outcome);
-    } else if (lease.redelivered) {
-      this.settle(lease, { action: 'RELEASE' }); // The expiry of the earlier token has used the attempt.
+    } else if (lease.redelivered && (lease.isLast || !(outcome.delay || lease.owesBackoff(now)))) {
+      this.settle(lease, { action: 'RELEASE' }); // The end of the earlier token has used the attempt.
+    } else if (outcome.delay) {
+      this.settle(lease, outcome);
     } else if (now >= lease.deadline) {
       this.settle(lease, { action: 'NACK', reason: 'the handler reached the time limit' });
     } else {
-      this.settle(lease, { action: 'NACK', reason: outcome.reason ?? 'the handler lost its lease', delay: {} });
+      // The server reaches the time limit first, and then refuses renewals. A delay would replace its backoff.
+      const delay = lease.refused ? undefined : {};
+      this.settle(lease, { action: 'NACK', reason: outcome.reason ?? 'the handler lost its lease', delay });
     }
   }
 

@@ -3,6 +3,7 @@ import test from 'node:test';
 import { HeldLeases } from '../dist/leases.js';
 import { Prefetch } from '../dist/prefetch.js';
 import { service } from '../dist/proto.js';
+import { loseLease } from '../dist/testing.js';
 
 /** @param {object} leased */
 const decoded = (leased) => service.Receive.responseDeserialize(service.Receive.responseSerialize(leased));
@@ -113,6 +114,30 @@ test('a job that waited a tenth of its time limit is released', () => {
   prefetch.receive(decoded({ messages: [{ token: 'late' }], lease: { seconds: 30 }, timeLimit: { seconds: 5 } }), 0);
   assert.equal(prefetch.take(1000), undefined);
   assert.deepEqual(sentAt(1000), { late: 'RELEASE' });
+});
+
+test('the time limit keeps the backoff, or the delay of the handler', () => {
+  const settings = { lease: { seconds: 300 }, timeLimit: { seconds: 100 }, maxAttempts: 3 };
+  /** @param {string} token @param {number} deliveryAttempt */
+  const leased = (token, deliveryAttempt) => decoded({ messages: [{ messageId: 'job', token, deliveryAttempt }], ...settings });
+  const [returned, retry] = [{ action: 'ACK' }, { action: 'NACK', delay: { seconds: 7 } }];
+  /** @type {[redeliveredAt: number, endedAt: number, outcome: any, action: string, delay?: object][]} */
+  const cases = [
+    [0, 99_900, returned, 'NACK'], [0, 101_000, returned, 'NACK'], [0, 101_000, retry, 'NACK', retry.delay],
+    [40_000, 101_000, returned, 'NACK'], [110_000, 111_000, returned, 'RELEASE'], [110_000, 111_000, retry, 'NACK', retry.delay],
+    [220_000, 221_000, retry, 'RELEASE'],
+  ];
+  for (const [redeliveredAt, endedAt, outcome, action, delay] of cases) {
+    const leases = new HeldLeases(console);
+    const lease = leases.receive(leased('first', 1), 0)[0] ?? assert.fail();
+    lease.started = true;
+    loseLease(lease.job);
+    leases.onResult(/** @type {any} */ ({ token: 'first', action: 'RENEW', failed: { reason: 'LEASE_LOST' } }));
+    if (redeliveredAt) leases.receive(leased('second', redeliveredAt < 200_000 ? 2 : 3), redeliveredAt);
+    leases.finish(lease, outcome, endedAt);
+    const sent = leases.takeRequest(endedAt).at(-1);
+    assert.deepEqual([sent?.action, sent?.delay], [action, delay]);
+  }
 });
 
 test('a job is no older than its credit', () => {

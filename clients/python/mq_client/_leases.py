@@ -40,6 +40,7 @@ class Lease:
     inherited: bool = False  # Whether it arrived on an earlier stream.
     started: bool = False
     redelivered: bool = False  # Whether the token is newer than the handler.
+    is_last: bool = False  # Whether a nack of that newer token would dead-letter the job.
     warned: bool = False  # Whether the worker has logged that the handler ignores the time limit.
     settlement: pb.Settlement | None = None
 
@@ -49,6 +50,10 @@ class Lease:
             not self.refused and now - self.renewed_at <= self.response.duration / 2
             and now - self.response.received_at <= self.response.time_limit / 10
         )
+
+    def owes_backoff(self, now: float) -> bool:
+        """Whether the handler has reached the time limit, but the token came too early to have waited for that."""
+        return now >= self.deadline and self.deadline - self.response.received_at > self.response.time_limit / 10
 
     def needs_renewal(self, now: float) -> bool:
         """Whether a request must renew first. An expired lease accepts only an ack until a renewal revives it."""
@@ -89,6 +94,7 @@ class HeldLeases:
             job = Job(message)
             earlier = self._latest_by_id.get(job.id)
             if earlier and self._try_join(earlier, message.token, response):
+                earlier.is_last = 0 < leased.max_attempts <= message.delivery_attempt
                 continue
             job._worker_pid = self._pid
             lease = Lease(job, message.token, response, now, now + response.time_limit)
@@ -115,15 +121,19 @@ class HeldLeases:
     def finish(self, lease: Lease, outcome: pb.Settlement, now: float) -> None:
         """Settles a job whose handler has ended. One that knew of the loss may have quit early, and uses an attempt."""
         lease.job._held_until = math.inf
-        if not lease.job._has_noticed_loss or outcome.action == pb.Settlement.REJECT or outcome.HasField("delay"):
+        if not lease.job._has_noticed_loss or outcome.action == pb.Settlement.REJECT:
             self.settle(lease, outcome)
-        elif lease.redelivered:
-            self.release(lease)  # The expiry of the earlier token has used the attempt.
+        elif lease.redelivered and (lease.is_last or not (outcome.HasField("delay") or lease.owes_backoff(now))):
+            self.release(lease)  # The end of the earlier token has used the attempt.
+        elif outcome.HasField("delay"):
+            self.settle(lease, outcome)
         elif now >= lease.deadline:
             self.settle(lease, pb.Settlement(action=pb.Settlement.NACK, reason="the handler reached the time limit"))
         else:
             reason = outcome.reason or "the handler lost its lease"
-            self.settle(lease, pb.Settlement(action=pb.Settlement.NACK, reason=reason, delay={"seconds": 0}))
+            # The server reaches the time limit first, and then refuses renewals. A delay would replace its backoff.
+            delay = None if lease.refused else {"seconds": 0}
+            self.settle(lease, pb.Settlement(action=pb.Settlement.NACK, reason=reason, delay=delay))
 
     def settle(self, lease: Lease, settlement: pb.Settlement) -> None:
         if lease.settlement is None and lease.token in self._held:

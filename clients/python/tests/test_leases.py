@@ -5,7 +5,7 @@ from mq_client import _proto as pb
 from mq_client._leases import HeldLeases
 from mq_client._prefetch import Prefetch
 
-ACK, RELEASE, RENEW = pb.Settlement.ACK, pb.Settlement.RELEASE, pb.Settlement.RENEW
+ACK, NACK, RELEASE, RENEW = pb.Settlement.ACK, pb.Settlement.NACK, pb.Settlement.RELEASE, pb.Settlement.RENEW
 
 
 class LeasesTest(unittest.TestCase):
@@ -97,6 +97,30 @@ class LeasesTest(unittest.TestCase):
         self.prefetch.receive(leased, 0)
         self.assertIsNone(self.prefetch.take(1))
         self.assertEqual(self.sent_at(1), {"late": RELEASE})
+
+    def test_time_limit_keeps_the_backoff_or_the_delay_of_the_handler(self) -> None:
+        def leased(token: str, attempt: int) -> pb.ReceiveResponse:
+            messages = [{"message_id": "job", "token": token, "delivery_attempt": attempt}]
+            return pb.ReceiveResponse(
+                messages=messages, lease={"seconds": 300}, time_limit={"seconds": 100}, max_attempts=3)
+
+        returned, retry = pb.Settlement(action=ACK), pb.Settlement(action=NACK, delay={"seconds": 7})
+        # When the job came again, when the handler ended and how, and the expected action and delay.
+        cases = [
+            (None, 99.9, returned, (NACK, None)), (None, 101, returned, (NACK, None)), (None, 101, retry, (NACK, 7)),
+            (40, 101, returned, (NACK, None)), (110, 111, returned, (RELEASE, None)), (110, 111, retry, (NACK, 7)),
+            (220, 221, retry, (RELEASE, None)),
+        ]
+        for redelivered_at, ended_at, outcome, expected in cases:
+            leases = HeldLeases()
+            lease, = leases.receive(leased("first", 1), 0)
+            lease.started = lease.job.lease_lost = True
+            leases.on_result(pb.SettleResult(token="first", action=RENEW, failed={"reason": "LEASE_LOST"}))
+            if redelivered_at:
+                leases.receive(leased("second", 2 if redelivered_at < 200 else 3), redelivered_at)
+            leases.finish(lease, outcome, ended_at)
+            sent = leases.take_request(ended_at)[-1]
+            self.assertEqual((sent.action, sent.delay.seconds if sent.HasField("delay") else None), expected)
 
     def test_job_is_no_older_than_its_credit(self) -> None:
         self.prefetch.take(0)
