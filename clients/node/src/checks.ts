@@ -27,6 +27,12 @@ export function millisOf(name: string, value: Date | undefined): number | undefi
 
 export function checkName(name: string, value: unknown): string {
   if (typeof value !== 'string' || value === '') throw new TypeError(`${name} must be a string that is not empty`);
+  return checkText(name, value);
+}
+
+/** UTF-8 would replace half of a surrogate pair, which `slice` can leave of an emoji. */
+export function checkText(name: string, value: string): string {
+  if (/\p{Surrogate}/u.test(value)) throw new TypeError(`${name} must not have half of a surrogate pair; cut it between characters`);
   return value;
 }
 

@@ -90,7 +90,7 @@ export class Client {
     });
   }
 
-  /** Changes the given settings, and keeps the others. Creates a missing group, and logs a warning. */
+  /** Changes the given settings, and keeps the others. The group must exist. */
   async alterGroup(group: string, settings: GroupSettings): Promise<void> {
     const request = { consumerGroup: checkName('group', group), settings: groupSettings(settings) };
     await this.#alterGroup(request);

@@ -1,6 +1,6 @@
 // Validates and encodes messages and batches. See docs/reference/client-authors.md.
 import { types } from 'node:util';
-import { checkInteger, checkName, checkNoOthers, checkNumber, checkOptions, millisOf } from './checks';
+import { checkInteger, checkName, checkNoOthers, checkNumber, checkOptions, checkText, millisOf } from './checks';
 import { crc32c } from './hashes';
 import { toJson } from './json';
 import type { Payload, Published } from './messages';
@@ -49,7 +49,7 @@ export class Outgoing {
     const entries = Object.entries(this.headers);
     for (const [name, value] of entries) {
       if (typeof value !== 'string') throw new TypeError(`the value of header '${name}' must be a string`);
-      this.size += Buffer.byteLength(name) + Buffer.byteLength(value);
+      this.size += Buffer.byteLength(checkText('a header', name)) + Buffer.byteLength(checkText('a header', value));
     }
     this.encodedSizeMax = this.size + FRAMING_BYTES * (1 + entries.length);
 
@@ -96,7 +96,8 @@ function toHeaders(headers: PublishOptions['headers']): Record<string, string> {
 }
 
 function toBytes(name: string, value: unknown): Buffer {
-  if (typeof value === 'string' || value instanceof Uint8Array) return Buffer.from(value);
+  if (typeof value === 'string') return Buffer.from(checkText(name, value));
+  if (value instanceof Uint8Array) return Buffer.from(value);
   if (types.isAnyArrayBuffer(value)) return Buffer.from(new Uint8Array(value));
   if (ArrayBuffer.isView(value)) return Buffer.from(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
   if (typeof value === 'object' && value !== null) return Buffer.from(toJson(name, value));

@@ -1,5 +1,6 @@
 import { type Outcomes, TopicBatcher } from './batcher';
 import type { Connection } from './connection';
+import { countEnqueued, countResolved } from './exit';
 import type { Published } from './messages';
 import type { Outgoing } from './outgoing';
 import { Deferred, ignore } from './promises';
@@ -48,6 +49,7 @@ export class Publisher implements Outcomes {
   async enqueue(message: Outgoing): Promise<{ stored: Promise<Published> }> {
     message.enqueued = true;
     const stored = this.publish(message);
+    countEnqueued(this.connection.logger);
     if (this.#bytes >= this.bufferBytes) await (this.#room ??= new Deferred()).promise;
     return { stored };
   }
@@ -61,7 +63,10 @@ export class Publisher implements Outcomes {
     }
     const failure = this.#failure;
     // A concurrent flush covers the failed message too, and must not report success.
-    if (this.#flushes.size === 0) this.#failure = undefined;
+    if (failure && this.#flushes.size === 0) {
+      this.#failure = undefined;
+      countResolved();
+    }
     if (failure) throw failure.error;
   }
 
@@ -71,13 +76,16 @@ export class Publisher implements Outcomes {
   }
 
   stored(message: Outgoing, published: Published): void {
+    if (message.enqueued) countResolved();
     message.result.resolve(published);
     this.#remove(message);
   }
 
   failed(message: Outgoing, error: unknown): void {
     if (message.enqueued) {
-      if (!this.#failure) this.connection.logger.warn(`An enqueued message for '${message.topic}' has failed:`, error);
+      // The first failure stays open until a flush reports it, and stands for the later ones.
+      if (this.#failure) countResolved();
+      else this.connection.logger.warn(`An enqueued message for '${message.topic}' has failed:`, error);
       this.#failure ??= { error };
       message.result.promise.catch(ignore);
     }

@@ -13,18 +13,28 @@ test('a payload whose JSON would lose data is refused, with the path', () => {
     [1].values(), runInNewContext('new Map()'), { toJSON: () => new Set() },
   ];
   for (const value of objects) assert.throws(() => new Outgoing('t', value), /payload .*JSON cannot/);
-  for (const value of [...objects, Infinity, new ArrayBuffer(1), Symbol(), () => 1]) {
+  const invalidMoment = { toJSON: () => null, valueOf: () => NaN };
+  const changed = [NaN, Infinity, Object(NaN), new Date(NaN), invalidMoment, undefined, new Uint8Array(1), new ArrayBuffer(1)];
+  for (const value of [...objects, ...changed, Symbol(), () => 1]) {
     assert.throws(() => new Outgoing('t', { a: [value] }), /payload\.a\[0\] /);
   }
 });
 
 test('a payload that JSON can represent is accepted', () => {
   const values = [
-    {}, new Date(), new URL('mq:a'), Buffer.from('a'), new Uint8Array(1), new (class {})(), new (class { a = 1; })(), null,
-    undefined, Object.create(null), runInNewContext('({})'), Object.assign(new Error(), { toJSON: () => 'a' }), { method() {} },
-    NaN, new Date(NaN), new (class { a = 1; pipe() {} })(),
+    {}, new Date(), new URL('mq:a'), Buffer.from('a'), Object('a'), new (class {})(), new (class { a = 1; })(), null,
+    { a: undefined }, Object.create(null), runInNewContext('({})'), Object.assign(new Error(), { toJSON: () => 'a' }), { method() {} },
+    { toJSON: () => null }, '\ud83d', new (class { a = 1; pipe() {} })(),
   ];
   assert.equal(new Outgoing('t', values).payload.toString(), JSON.stringify(values));
+});
+
+test('text that UTF-8 would change is refused', () => {
+  const half = '😀'.slice(0, 1);
+  assert.throws(() => new Outgoing('t', half), /payload .*surrogate/);
+  for (const options of [{ key: half }, { headers: { a: half } }, { headers: { [half]: '' } }, { deduplicationId: half }]) {
+    assert.throws(() => new Outgoing('t', '😀', options), /(key|header|Id) .*surrogate/);
+  }
 });
 
 test('options may be the falsy result of a condition', () => {

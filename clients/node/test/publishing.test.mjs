@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import test, { mock } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { InvalidArgumentError, MqError } from '../dist/index.js';
@@ -95,6 +96,27 @@ test('an invalid message fails alone, and flush reports it once', async () => {
   await publisher.flush();
   assert.deepEqual(server.stored, ['a', 'b', 'c']);
   assert.equal(server.logger.warn.mock.callCount(), 1);
+});
+
+test('a process fails if it ends with an enqueued message that is neither stored nor reported', () => {
+  const prelude = `
+    import { InvalidArgumentError } from '${new URL('../dist/errors.js', import.meta.url)}';
+    import { Outgoing } from '${new URL('../dist/outgoing.js', import.meta.url)}';
+    import { records, service } from '${new URL('../dist/proto.js', import.meta.url)}';
+    import { Publisher } from '${new URL('../dist/publisher.js', import.meta.url)}';
+    const mock = { fn: () => console.warn };
+    const publisher = new Publisher(new (${FakeConnection})(), 100_000);
+    const enqueue = (text) => publisher.enqueue(new Outgoing('t', text));`;
+  const statuses = {
+    "await enqueue('job')": 0,
+    "await enqueue('job'); process.exit(0)": 1,
+    "await enqueue('invalid')": 1,
+    "await enqueue('invalid'); await enqueue('invalid'); await publisher.flush().catch(() => {})": 0,
+  };
+  for (const [program, expected] of Object.entries(statuses)) {
+    const { status, stderr } = spawnSync(process.execPath, ['--input-type=module', '--eval', prelude + program], { encoding: 'utf8' });
+    assert.deepEqual([status, stderr.includes('not all enqueued messages were stored')], [expected, expected === 1], stderr);
+  }
 });
 
 test('a key keeps its order across single requests and batches', async () => {

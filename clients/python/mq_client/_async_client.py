@@ -104,7 +104,7 @@ class AsyncClient:
         await self._alter_group(request)
 
     async def alter_group(self, group: str, **settings: Unpack[GroupSettings]) -> None:
-        """Changes the given settings, and keeps the others. Creates a missing group, and logs a warning."""
+        """Changes the given settings, and keeps the others. The group must exist."""
         check_name("group", group)
         request = pb.AlterConsumerGroupRequest(consumer_group=group, settings=_fields(settings, GroupSettings))
         await self._alter_group(request)

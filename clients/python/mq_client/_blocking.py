@@ -84,7 +84,7 @@ class Client:
         self._thread.wait(lambda: self._client.create_group(topic, group, mode=mode, **settings))
 
     def alter_group(self, group: str, **settings: Unpack[GroupSettings]) -> None:
-        """Changes the given settings, and keeps the others. Creates a missing group, and logs a warning."""
+        """Changes the given settings, and keeps the others. The group must exist."""
         self._thread.wait(lambda: self._client.alter_group(group, **settings))
 
     def pause_group(self, group: str, period: Seconds | None = None) -> None:

@@ -5,7 +5,7 @@ import concurrent.futures
 import json
 import math
 import struct
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping, Sequence, Sized
 from datetime import datetime
 from typing import Any
 
@@ -17,6 +17,7 @@ from ._times import Seconds, duration, seconds, timestamp
 
 Payload = bytes | bytearray | memoryview | str | Mapping[str, Any] | list[Any]
 
+_CONTAINERS = (dict, list, tuple)
 _MAGIC = 0x0142514D
 _NO_TTL = 0x4C54544E
 # The tags of Records.records; of Record.payload, headers and key; and of a map entry's fields.
@@ -98,6 +99,8 @@ def _headers(given: Mapping[str, str] | None, ttl: Seconds | None, priority: int
         headers = dict(given) if given else {}
     except (TypeError, ValueError):
         raise TypeError(f"headers must be a dict of strings, but has the type {type(given).__name__}") from None
+    if isinstance(given, Sized) and len(headers) < len(given):
+        raise ValueError("headers must not repeat a name")
     if ttl is not None:
         if not ttl:
             raise ValueError("ttl must be positive")
@@ -116,8 +119,23 @@ def _to_bytes(name: str, value: Payload) -> bytes:
         return value.encode()
     if isinstance(value, (Mapping, list)):
         plain = value if isinstance(value, list) else dict(value)
-        return json.dumps(plain, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode()
+        # This also refuses cycles.
+        text = json.dumps(plain, separators=(",", ":"), ensure_ascii=False, allow_nan=False)
+        if change := _find_changed_key(plain):
+            raise TypeError(f"{name}{change}, which JSON would turn into a string; convert it yourself")
+        return text.encode()
     raise TypeError(f"{name} must be bytes, a string, a dict or a list, but has the type {type(value).__name__}")
+
+
+def _find_changed_key(container: Any) -> str | None:
+    """Describes the first key that is no string, as in `['counts'] has the key 7`."""
+    is_dict = isinstance(container, dict)
+    for key, value in container.items() if is_dict else enumerate(container):
+        if is_dict and not isinstance(key, str):
+            return f" has the key {key!r}"
+        if isinstance(value, _CONTAINERS) and (change := _find_changed_key(value)):
+            return f"[{key!r}]{change}"
+    return None
 
 
 def _field(tag: int, content: bytes) -> bytes:

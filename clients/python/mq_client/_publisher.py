@@ -1,18 +1,18 @@
 """The buffer of unconfirmed messages, with back-pressure and flushing."""
 
 import asyncio
-import atexit
 import concurrent.futures
+import os
 import threading
 from collections import deque
 from contextlib import suppress
 from dataclasses import dataclass
 from time import monotonic
-from weakref import WeakSet
 
+from . import _exit
 from ._batcher import TopicBatcher
 from ._connection import Connection
-from ._errors import MqError, closed
+from ._errors import closed
 from ._home_loop import HomeLoop
 from ._loop_thread import shared_loop_thread
 from ._messages import Published
@@ -52,7 +52,11 @@ class Publisher:
         self._closed = False
         # The loop must never take this lock: a signal handler that waits for the loop may have interrupted its holder.
         self._submitted_bytes_lock = threading.RLock()
-        _publishers.add(self)
+        self._pid = 0  # The process that has enqueued.
+
+    def __del__(self) -> None:
+        if getattr(self, "_pid", 0) == os.getpid() and self._failure:
+            _exit.abandon(self._failure)
 
     def submit(
         self, message: Outgoing,
@@ -64,6 +68,9 @@ class Publisher:
         if self._closed:
             raise closed()
         loop = self._home.get()
+        if enqueued and not self._pid:
+            self._pid = os.getpid()
+            _exit.watch(self)
         with self._submitted_bytes_lock:
             self._submitted_bytes += message.size + _OVERHEAD_BYTES
             self._inbox.append(message)
@@ -72,7 +79,7 @@ class Publisher:
             self._scheduled_round = next_round
 
     def is_full(self) -> bool:
-        return self._submitted_bytes - self._finished_bytes >= self._buffer_bytes
+        return self._submitted_bytes - self._finished_bytes >= (1 if _exit.has_flushed else self._buffer_bytes)
 
     async def wait_for_room(self) -> None:
         while self.is_full():
@@ -94,6 +101,14 @@ class Publisher:
             self._failure = None
         if failure:
             raise failure
+
+    def flush_blocking(self, *, is_last: bool) -> None:
+        if self._pid != os.getpid():
+            return
+        if self._home.is_in_background():
+            shared_loop_thread().wait(self.flush)
+        elif is_last and (self._failure or self._finished_bytes < self._submitted_bytes):
+            raise self._failure or RuntimeError("the event loop that entered a client has stopped before it was closed")
 
     async def close(self) -> None:
         self._closed = True
@@ -120,6 +135,8 @@ class Publisher:
         if message.enqueued and not self._failure and isinstance(outcome, Exception):
             log.warning("An enqueued message for '%s' has failed: %s", message.topic, outcome)
             self._failure = outcome
+            if _exit.has_flushed:
+                _exit.fail()
         if isinstance(message.future, asyncio.Future) and message.future.get_loop() is not asyncio.get_running_loop():
             if not self._for_other_loops:
                 asyncio.get_running_loop().call_soon(self._notify_other_loops)
@@ -144,14 +161,3 @@ def _complete(*outcomes: tuple[Outgoing, _Outcome]) -> None:
                 message.future.exception()  # `flush` reports it, so asyncio need not log it for each ignored future.
         except (asyncio.InvalidStateError, concurrent.futures.InvalidStateError):
             pass  # The caller has cancelled the future, which does not withdraw the message.
-
-
-_publishers: WeakSet[Publisher] = WeakSet()
-
-
-@atexit.register
-def _flush_at_exit() -> None:
-    for publisher in list(_publishers):
-        if publisher._home.is_in_background():
-            with suppress(MqError):  # The publisher has logged it.
-                shared_loop_thread().wait(publisher.flush)

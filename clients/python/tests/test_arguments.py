@@ -42,9 +42,12 @@ class ArgumentsTest(unittest.TestCase):
         cases: Any = [
             ("JSON", lambda: client.publish("t", {"a": [float("nan")]})),
             ("JSON", lambda: client.publish("t", {"a": {1}})),
+            ("payload has the key None", lambda: client.publish("t", {None: 1})),
+            (r"payload\['a'\]\[0\] has the key 1", lambda: client.publish("t", {"a": ({"1": 1, 1: 2},)})),
             ("payload", lambda: client.publish("t", ValueError())),
             ("key", lambda: client.publish("t", "", key=1)),
             ("headers", lambda: client.publish("t", "", headers="a")),
+            ("repeat", lambda: client.publish("t", "", headers=[("a", "1"), ("a", "2")])),
             ("delay", lambda: client.publish("t", "", delay=True)),
             ("priority", lambda: client.publish("t", "", priority=True)),
             ("datetime", lambda: client.publish("t", "", deliver_at=date.max)),

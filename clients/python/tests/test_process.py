@@ -1,8 +1,10 @@
 import asyncio
 import subprocess
 import sys
+import tempfile
 import textwrap
 import unittest
+from pathlib import Path
 from unittest.mock import AsyncMock
 
 from mq_client import Job, _proto as pb
@@ -18,6 +20,92 @@ server = FakeConnection()
 with patch("mq_client._async_client.Connection", return_value=server):
     client = Client()
 """
+
+# Prints what is stored. The server is slow, so that a process that does not wait for it stores nothing.
+SLOW_SERVER = """
+import atexit, concurrent.futures, gc, multiprocessing
+call = server.call
+async def slow_call(method, *arguments):
+    await asyncio.sleep(0.02)
+    response = await call(method, *arguments)
+    os.write(1, b"".join(payload + b" " for payload in server.stored))
+    server.stored.clear()
+    return response
+server.call = slow_call
+def enqueue(payload):
+    client.enqueue("t", payload)
+def enqueue_after_main_thread(payload):
+    threading.Thread(target=lambda: (threading.main_thread().join(), enqueue(payload))).start()
+"""
+START_METHODS = ("fork", "forkserver", "spawn")
+
+
+class ExitTest(unittest.TestCase):
+    def run_main(self, main: str, *, first: str = "") -> subprocess.CompletedProcess[str]:
+        program = first + PRELUDE + SLOW_SERVER + 'if __name__ == "__main__":\n'
+        with tempfile.TemporaryDirectory() as directory:
+            path = Path(directory, "main.py")
+            path.write_text(program + textwrap.indent(textwrap.dedent(main), "    "))
+            return subprocess.run([sys.executable, path], capture_output=True, text=True, timeout=120)
+
+    def test_child_stores_its_messages_or_fails(self) -> None:
+        result = self.run_main(f"""
+            for method in {START_METHODS}:
+                for target, payload in (enqueue, method), (enqueue, "invalid"):
+                    child = multiprocessing.get_context(method).Process(target=target, args=[payload])
+                    child.start()
+                    child.join()
+                    print(child.exitcode, flush=True)
+        """)
+        self.assertEqual(result.stdout.split(), "fork 0 1 forkserver 0 1 spawn 0 1".split(), result.stderr)
+        self.assertEqual(result.stderr.count("not all enqueued messages were stored"), 3)
+
+    def test_child_stores_what_its_last_thread_enqueues(self) -> None:
+        result = self.run_main("""
+            def target():
+                enqueue("first")
+                enqueue_after_main_thread("last")
+            multiprocessing.get_context("fork").Process(target=target).start()
+        """)
+        self.assertEqual(result.stdout.split(), ["first", "last"], result.stderr)
+
+    def test_task_of_a_pool_stores_its_messages_before_its_result_or_fails(self) -> None:
+        result = self.run_main("""
+            fork = multiprocessing.get_context("fork")
+            for create in lambda: fork.Pool(1), lambda: concurrent.futures.ProcessPoolExecutor(1, fork):
+                with create() as pool:
+                    try:
+                        list(pool.map(enqueue, ["invalid"]))
+                    except Exception as error:
+                        print("INVALID_BATCH" in str(error), flush=True)
+                    list(pool.map(enqueue, ["job"]))
+                    print("returned", flush=True)
+        """)
+        self.assertEqual(result.stdout.split(), ["True", "job", "returned"] * 2, result.stderr)
+
+    def test_unreported_failure_changes_the_exit_status_after_other_handlers_have_run(self) -> None:
+        for end in ("sys.exit(0)", "concurrent.futures.wait([future]); del client, future; gc.collect()"):
+            with self.subTest(end):
+                result = self.run_main(
+                    f'future = client.enqueue("t", "invalid"); {end}',
+                    first="import atexit; atexit.register(print, 'cleaned up')")
+                self.assertEqual((result.returncode, result.stdout), (120, "cleaned up\n"), result.stderr)
+                self.assertIn("not all enqueued messages were stored: InvalidArgumentError", result.stderr)
+
+    def test_failure_that_flush_has_raised_keeps_the_exit_status(self) -> None:
+        result = self.run_main("""
+            enqueue("invalid")
+            try:
+                client.flush()
+            except Exception:
+                print("handled")
+        """)
+        self.assertEqual((result.returncode, result.stdout), (0, "handled\n"), result.stderr)
+
+    def test_later_exit_handler_stores_its_messages_or_fails(self) -> None:
+        late = "import atexit; atexit.register(lambda: [enqueue('late'), enqueue('invalid')])"
+        result = self.run_main('client.publish("t", "early")', first=late)
+        self.assertEqual((result.returncode, result.stdout), (120, "early late "), result.stderr)
 
 
 class ProcessTest(unittest.TestCase):

@@ -1,0 +1,132 @@
+"""Stores enqueued messages before their process ends, and fails the process if that is impossible."""
+
+import atexit
+import os
+import sys
+import threading
+from contextlib import suppress
+from functools import cache
+from typing import Any, Protocol
+from weakref import WeakSet
+
+from ._retry import log
+
+_POOL_MODULES = ("multiprocessing.pool", "concurrent.futures.process")
+
+
+class Buffer(Protocol):
+    def flush_blocking(self, *, is_last: bool) -> None: ...
+
+
+has_flushed = False
+"""Whether the last flush has ended. An exit handler that runs later must wait for each of its messages."""
+
+_buffers: WeakSet[Buffer] = WeakSet()
+_abandoned: dict[int, Exception] = {}  # By process id.
+
+
+def watch(buffer: Buffer) -> None:
+    """Includes a buffer in the flushes of the current process."""
+    _buffers.add(buffer)
+    if (multiprocessing := sys.modules.get("multiprocessing")) and multiprocessing.parent_process():
+        _watch_child()
+
+
+def abandon(failure: Exception) -> None:
+    """Takes over the failure of a client that was dropped without a flush."""
+    _abandoned.setdefault(os.getpid(), failure)
+
+
+def fail() -> None:
+    """Changes the status of an interpreter that is exiting."""
+    if not isinstance(sys.stderr, _Unflushable):
+        stream: Any = _Unflushable(sys.stderr)
+        sys.stderr = stream
+
+
+class _Unflushable:
+    """Python ignores what an exit handler raises, but exits with 120 if its last flush of a standard stream fails.
+
+    Unlike `os._exit`, this lets the other exit handlers run, and the program's files close.
+    """
+
+    def __init__(self, stream: Any) -> None:
+        self._stream = stream
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._stream, name)
+
+    def flush(self) -> None:
+        self._stream.flush()
+        if sys.is_finalizing():
+            raise OSError("enqueued messages were not stored")
+
+
+def _flush_all(*, is_last: bool) -> None:
+    first = _abandoned.pop(os.getpid(), None)
+    for buffer in list(_buffers):
+        try:
+            buffer.flush_blocking(is_last=is_last)
+        except Exception as failure:
+            first = first or failure
+    if first:
+        raise first
+
+
+def _try_last_flush() -> bool:
+    global has_flushed
+    try:
+        _flush_all(is_last=True)
+    except (Exception, KeyboardInterrupt) as failure:
+        log.error("The process is ending, but not all enqueued messages were stored: %r", failure)
+        return False
+    finally:
+        has_flushed = True
+    return True
+
+
+@atexit.register
+def _flush_at_exit() -> None:
+    if not _try_last_flush():
+        fail()
+
+
+@cache
+def _watch_child() -> None:
+    """Hooks into a child of multiprocessing, which has no public way to run code at the following two points."""
+    _flush_after_threads(threading)
+    if queues := sys.modules.get("multiprocessing.queues"):
+        _flush_before_results(queues)
+
+
+def _flush_after_threads(threads: Any) -> None:
+    """A forked child waits for its threads, and then ends by `os._exit`, without the exit handlers of its parent."""
+    join_all = threads._shutdown
+
+    def join_and_flush() -> None:
+        threads._shutdown = join_all
+        join_all()
+        if not _try_last_flush():
+            for stream in (sys.stdout, sys.stderr):
+                with suppress(AttributeError, OSError, ValueError):
+                    stream.flush()
+            raise SystemExit(1)
+
+    threads._shutdown = join_and_flush
+
+
+def _flush_before_results(queues: Any) -> None:
+    """`with Pool()` kills its workers once it has their results, and ignores their exit status.
+
+    So a task's messages are stored before its result is pickled. Both kinds of pool send a failure of that step to
+    the caller.
+    """
+    pickler = queues._ForkingPickler
+
+    def dumps(*arguments: object) -> object:
+        # The caller is the result queue's `put`.
+        if sys._getframe(2).f_globals.get("__name__") in _POOL_MODULES:
+            _flush_all(is_last=False)
+        return pickler.dumps(*arguments)
+
+    queues._ForkingPickler = type(pickler.__name__, (pickler,), {"dumps": staticmethod(dumps)})
