@@ -55,6 +55,7 @@ final class LeaderTracker {
     }
 
     void update(NodeInfo self, List<NodeInfo> members, ShardStatus status) throws IOException {
+        components.leadership().setOnlyVoter(status.voters().size() == 1);
         members.forEach(member -> knownMembers.put(member.peerId(), member));
         // Between this node's election and its first commit, calls wait as if there were no leader.
         otherLeader = status.leader().isEmpty() || status.roleOf(self.peerId()) == Role.LEADER
