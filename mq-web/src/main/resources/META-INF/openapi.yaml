@@ -133,7 +133,14 @@ paths:
       summary: Delete a topic with its messages and all offsets committed in it
       parameters:
         - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/dryRun'
+        - $ref: '#/components/parameters/plan'
       responses:
+        '200':
+          description: The plan of a dry run
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DryRun' }
         '204':
           description: Deleted
         '400': { $ref: '#/components/responses/Invalid' }
@@ -226,9 +233,11 @@ paths:
       summary: Delete an encrypted topic, switch to a spare master key, and list the keys to destroy
       parameters:
         - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/dryRun'
+        - $ref: '#/components/parameters/plan'
       responses:
         '200':
-          description: Deleted
+          description: "The keys to destroy, or only the effects and the plan of a dry run"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/ShreddedTopic' }
@@ -358,8 +367,8 @@ paths:
       summary: Publish up to 100,000 messages, given as JSON Lines
       description: |
         Each line is an object with `payload`, `key`, `headers`, `headerList`, `createTimeMillis`, `tombstone`, `encoding`,
-        `partition` and `ttl` as in PublishMessage, or a line of an export.
-        If a line is invalid, nothing is stored. Each partition stores all of its messages or none. If only some
+        `partition` and `ttl` as in PublishMessage, and an optional `dueAt`, or a line of an export.
+        If a line is invalid, nothing is stored. Each partition stores all of its messages with one due time, or none. If only some
         partitions succeed, the status is 504, and `metadata.refused` and `metadata.unknown` list the other messages.
         Any content type is accepted, and so are blank lines, indented objects and arrays of objects.
       parameters:
@@ -374,11 +383,11 @@ paths:
           schema: { $ref: '#/components/schemas/Durability' }
         - name: delay
           in: query
-          description: Append the messages to the topic after this duration
+          description: Append the messages to the topic after this duration; replaces each dueAt
           schema: { type: string }
         - name: deliverAt
           in: query
-          description: Append the messages to the topic at this time
+          description: Append the messages to the topic at this time; replaces each dueAt
           schema: { type: string, format: date-time }
         - $ref: '#/components/parameters/idempotencyKey'
       requestBody:
@@ -1168,7 +1177,7 @@ paths:
     patch:
       operationId: alterGroup
       tags: [groups]
-      summary: "Create a group or change its settings; omitted members stay unchanged"
+      summary: "Change a group's settings; omitted members stay unchanged. Creates a missing group only if ackMode or topics is given"
       parameters:
         - $ref: '#/components/parameters/group'
       requestBody:
@@ -1192,7 +1201,7 @@ paths:
     put:
       operationId: putGroup
       tags: [groups]
-      summary: "The same as PATCH"
+      summary: "Like PATCH, but always creates a missing group"
       parameters:
         - $ref: '#/components/parameters/group'
       requestBody:
@@ -1219,7 +1228,14 @@ paths:
       summary: Delete a group and its committed offsets
       parameters:
         - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/dryRun'
+        - $ref: '#/components/parameters/plan'
       responses:
+        '200':
+          description: The plan of a dry run
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DryRun' }
         '204':
           description: The group was deleted
         '400': { $ref: '#/components/responses/Invalid' }
@@ -2096,6 +2112,27 @@ paths:
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
+    patch:
+      operationId: alterQuota
+      tags: [access]
+      summary: "Change some limits of a quota, and create it if it is missing"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/AlterQuota' }
+      responses:
+        '200':
+          description: The change is in effect
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Quota' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '401': { $ref: '#/components/responses/SignIn' }
+        '403': { $ref: '#/components/responses/Denied' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
     delete:
       operationId: deleteQuota
       tags: [access]
@@ -2242,6 +2279,16 @@ components:
     password: { type: http, scheme: basic }
     token: { type: http, scheme: bearer }
   parameters:
+    dryRun:
+      name: dryRun
+      in: query
+      description: Report the effects and a plan without changing anything
+      schema: { type: boolean }
+    plan:
+      name: plan
+      in: query
+      description: "The plan of a dry run; the request is refused if it would now do more than that plan"
+      schema: { type: string }
     idempotencyKey:
       name: Idempotency-Key
       in: header
@@ -2320,8 +2367,8 @@ components:
     cause:
       name: cause
       in: query
-      description: "Only messages with this failure cause"
-      schema: { type: string, enum: [rejected, attempts_exhausted, lease_expired, time_limit] }
+      description: "Only messages with this failure cause; none for those that a consumer has parked"
+      schema: { type: string, enum: [rejected, attempts_exhausted, lease_expired, time_limit, none] }
     reason:
       name: reason
       in: query

@@ -428,7 +428,9 @@ class QueueStreamTest {
         assertThatCall(() -> server.queue()
                         .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
                                 .setConsumerGroup("g")
-                                .setSettings(GroupSettings.newBuilder().setFilter("a = "))
+                                .setSettings(GroupSettings.newBuilder()
+                                        .setAckMode(AckMode.QUEUE)
+                                        .setFilter("a = "))
                                 .build()))
                 .hasFieldViolation("filter");
         assertThatEnd(open(init(-1), true).awaitFailure()).hasFieldViolation("prefetch");

@@ -37,7 +37,11 @@ class SeekTest {
     }
 
     private static SeekRequest.Builder request(StartPosition to) {
-        return SeekRequest.newBuilder().setTopic("t").setConsumerGroup("g").setTo(to);
+        return SeekRequest.newBuilder()
+                .setTopic("t")
+                .setConsumerGroup("g")
+                .setCreate(true)
+                .setTo(to);
     }
 
     private SeekResponse seek(SeekRequest.Builder request) {

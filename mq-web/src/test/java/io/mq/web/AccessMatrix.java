@@ -76,6 +76,7 @@ public final class AccessMatrix {
             Map.entry("POST /api/v1/access/users", "{'name': 'new'}"),
             Map.entry("PATCH /api/v1/access/users/{name}", "{'roles': []}"),
             Map.entry("POST /api/v1/access/rules", "{'role': 'r', 'operations': 'all', 'resource': 'topic:x'}"),
+            Map.entry("PATCH /api/v1/access/quotas", "{'role': 'r', 'publishBytes': 1048576}"),
             Map.entry("PUT /api/v1/access/quotas", "{'role': 'r', 'publishBytes': 1048576}"),
             Map.entry("POST /api/v1/access/tokens", "{'label': 'job', 'owner': 'admin'}"));
 

@@ -464,7 +464,7 @@ public abstract class RequestsContract {
                 get(TOPIC + "?verbose=true", 400, "verbose is not known"),
                 get("/api/v1/node?verbose=true", 400, "verbose is not known here: this request has no parameters"),
                 get("/api/v1/cluster?verbose=true", 400, "verbose is not known"),
-                row("DELETE", TOPIC + "?dryRun=true", "", 400, "dryRun is not known"),
+                row("DELETE", TOPIC + "?preview=true", "", 400, "preview is not known"),
                 row("DELETE", TOPIC, "{\"dryRun\":true}", 400, "body is not allowed"),
                 row("DELETE", "/api/v1/groups/g?topic=t", "", 400, "topic is not known"),
                 row("PATCH", TOPIC + "?partitions=4", "{}", 400, "partitions is not known here: put it in the body"),

@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -189,16 +190,15 @@ public final class Admin {
     }
 
     /**
-     * Changes a group's settings, and creates the group if it does not exist. Returns all of the group's settings after
-     * the change. Creating a group without stating its mode or a topic logs a warning,
-     * because the name may be misspelt.
+     * Changes a group's settings, and returns all of them. A missing group is created only if the settings state its
+     * mode, as {@link GroupSettings#QUEUE} does. Otherwise the call fails with {@code GROUP_NOT_FOUND}.
      */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings settings) {
         return alterGroup(group, settings, List.of());
     }
 
     /**
-     * Like {@link #alterGroup(String, GroupSettings)}, but also adds topics to the group. The group starts at the
+     * Like {@link #alterGroup(String, GroupSettings)}, but adds topics, and creates a missing group. It starts at the
      * oldest message of each added topic. If an added topic has {@link TopicSettings#keepUnsettled} set, it retains
      * messages for the group from now on, even before a worker connects.
      */
@@ -303,6 +303,7 @@ public final class Admin {
 
     /**
      * Moves a group's committed offsets forward or backward. The change is atomic for all partitions in the same shard.
+     * Fails with {@code GROUP_NOT_FOUND} if the group does not exist.
      *
      * @param partition the partition to move, or empty for all partitions. If the topic has several partitions, a seek
      *     to an offset must name one of them.
@@ -310,11 +311,19 @@ public final class Admin {
      */
     public CompletableFuture<List<Sought>> seek(
             String topic, String group, OptionalInt partition, StartFrom to, boolean dryRun) {
+        return seek(topic, group, partition, to, dryRun ? Set.of(SeekOption.DRY_RUN) : Set.of());
+    }
+
+    /** Like {@link #seek(String, String, OptionalInt, StartFrom, boolean)}, with further options. */
+    public CompletableFuture<List<Sought>> seek(
+            String topic, String group, OptionalInt partition, StartFrom to, Set<SeekOption> options) {
         SeekRequest.Builder request = SeekRequest.newBuilder()
                 .setTopic(topic)
                 .setConsumerGroup(group)
                 .setTo(to.toProto())
-                .setDryRun(dryRun);
+                .setDryRun(options.contains(SeekOption.DRY_RUN))
+                .setSkipUnsettled(options.contains(SeekOption.SKIP_UNSETTLED))
+                .setCreate(options.contains(SeekOption.CREATE));
         partition.ifPresent(request::setPartition);
         return Unary.call(connection, MessageQueueServiceGrpc.getSeekMethod(), request.build())
                 .thenApply(response ->

@@ -9,8 +9,9 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 
 /**
- * The settings of a consumer group. Start from {@link #NONE} or {@link #QUEUE}, and call the {@code with} methods, each
- * of which returns a modified copy. All settings except the ack mode and the filter apply only to queue groups.
+ * The settings of a consumer group. Start from {@link #NONE}, {@link #LOG} or {@link #QUEUE}, and call the {@code with}
+ * methods, each of which returns a modified copy. All settings except the ack mode and the filter apply
+ * only to queue groups.
  *
  * <p>{@link Admin#alterGroup} leaves unset settings unchanged. The server validates the values. Immutable.
  */
@@ -24,6 +25,9 @@ public final class GroupSettings {
      * members. The conversion cannot be undone.
      */
     public static final GroupSettings QUEUE = NONE.withAckMode(AckMode.QUEUE);
+
+    /** Settings that select a log group, and so let {@link Admin#alterGroup} create one. */
+    public static final GroupSettings LOG = NONE.withAckMode(AckMode.LOG);
 
     /** What happens to a message after its last delivery attempt has failed. */
     public enum AfterLastAttempt {

@@ -22,7 +22,7 @@ class FilteredConsumerTest extends WithRealBroker {
 
     @BeforeEach
     void open() {
-        admin.alterGroup(READERS, GroupSettings.NONE.withFilter("wanted = 'true'"))
+        admin.alterGroup(READERS, GroupSettings.LOG.withFilter("wanted = 'true'"))
                 .join();
         publishRound();
         // Use far less credit than the filtered-out messages would need, to check that they consume no credit.

@@ -6,7 +6,7 @@ import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.message.Topic;
-import io.mq.core.session.PurgeSession;
+import io.mq.core.session.PlanSession;
 import io.mq.core.session.Session;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.consume.CallSubscriber;
@@ -67,6 +67,7 @@ import io.mq.proto.PurgeTopicRequest;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SeekResponse;
 import io.mq.proto.SubscribeRequest;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -265,26 +266,26 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
 
     @Override
     public void purgeTopic(PurgeTopicRequest request, StreamObserver<PurgeResponse> caller) {
-        PurgeSession purges = auth.currentSession().purges();
+        PlanSession plans = auth.currentSession().plans();
         responses.send(
                 caller,
-                () -> purges.topic(
+                () -> plans.purgeTopic(
                         request.getTopic(),
                         PurgeMessages.partition(request),
                         PurgeMessages.before(request),
-                        PurgeMessages.options(request.getDryRun(), request.getPlan())),
+                        PurgeMessages.confirmation(request.getDryRun(), request.getPlan())),
                 PurgeMessages::toProto);
     }
 
     @Override
     public void purgeConsumerGroup(PurgeConsumerGroupRequest request, StreamObserver<PurgeResponse> caller) {
-        PurgeSession purges = auth.currentSession().purges();
+        PlanSession plans = auth.currentSession().plans();
         responses.send(
                 caller,
-                () -> purges.group(
+                () -> plans.purgeGroup(
                         request.getConsumerGroup(),
                         PurgeMessages.topic(request),
-                        PurgeMessages.options(request.getDryRun(), request.getPlan())),
+                        PurgeMessages.confirmation(request.getDryRun(), request.getPlan())),
                 PurgeMessages::toProto);
     }
 
@@ -298,7 +299,10 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void seek(SeekRequest request, StreamObserver<SeekResponse> caller) {
         Session session = auth.currentSession();
-        responses.send(caller, () -> session.seek(SeekMessages.request(request)), SeekMessages::toProto);
+        responses.send(
+                caller,
+                () -> session.plans().seek(SeekMessages.request(request), request.getCreate(), Optional.empty()),
+                SeekMessages::toProto);
     }
 
     @Override

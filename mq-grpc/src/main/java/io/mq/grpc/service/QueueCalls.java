@@ -76,7 +76,7 @@ public final class QueueCalls {
                 MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
                 unaryHandler(
                         (session, request) -> session.queues()
-                                .alterGroup(
+                                .changeGroup(
                                         request.getConsumerGroup(),
                                         GroupMessages.change(request.getSettings()),
                                         request.getTopicsList())

@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.mq.core.filter.HyphenatedNames;
+import io.mq.core.filter.Ambiguities;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.wire.RawMethods;
 import io.mq.proto.MessageQueueServiceGrpc;
@@ -35,13 +35,9 @@ public final class Warnings {
                     auth.currentSession().partitionsWarning(request.getName(), request.getPartitions());
             return () -> warning;
         });
-        add(MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), request -> {
-            boolean namesModeOrTopics = request.getSettings().getAckModeValue() != 0 || request.getTopicsCount() > 0;
-            Optional<String> creation =
-                    auth.currentSession().queues().creationWarning(request.getConsumerGroup(), namesModeOrTopics);
-            return () ->
-                    HyphenatedNames.warning(request.getSettings().getFilter()).or(() -> creation);
-        });
+        addFilter(
+                MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
+                request -> request.getSettings().getFilter());
         addFilter(
                 MessageQueueServiceGrpc.getConsumeMethod(),
                 request -> request.getInit().getSelector());
@@ -57,11 +53,11 @@ public final class Warnings {
     }
 
     private <Q> void addFilter(MethodDescriptor<Q, ?> method, Function<Q, String> filter) {
-        add(method, request -> () -> HyphenatedNames.warning(filter.apply(request)));
+        add(method, request -> () -> Ambiguities.warning(filter.apply(request)));
     }
 
     private <Q> void addSearch(MethodDescriptor<Q, ?> method, Function<Q, String> filter) {
-        add(method, request -> () -> HyphenatedNames.warningForSearch(filter.apply(request)));
+        add(method, request -> () -> Ambiguities.warningForSearch(filter.apply(request)));
     }
 
     private <Q> void add(MethodDescriptor<Q, ?> method, Check<Q> check) {

@@ -2,7 +2,8 @@ package io.mq.grpc.wire;
 
 import io.mq.core.backlog.Loss;
 import io.mq.core.delivery.StartPosition;
-import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.plan.Confirmation;
+import io.mq.core.plan.Planned;
 import io.mq.core.queue.maintenance.Purged;
 import io.mq.proto.PurgeConsumerGroupRequest;
 import io.mq.proto.PurgeResponse;
@@ -31,17 +32,18 @@ public final class PurgeMessages {
         return Optional.of(request.getTopic()).filter(name -> !name.isEmpty());
     }
 
-    public static PurgeOptions options(boolean isDryRun, String plan) {
-        return new PurgeOptions(isDryRun, Optional.of(plan).filter(text -> !text.isEmpty()));
+    public static Confirmation confirmation(boolean isDryRun, String plan) {
+        return new Confirmation(isDryRun, Optional.of(plan).filter(text -> !text.isEmpty()));
     }
 
-    public static PurgeResponse toProto(Purged purged) {
+    public static PurgeResponse toProto(Planned<Purged> planned) {
+        Purged purged = planned.result();
         PurgeResponse.Builder response = PurgeResponse.newBuilder()
                 .setMessages(purged.messages())
                 .setBytes(purged.bytes())
                 .setHiddenGroups(purged.hiddenGroups())
                 .setScheduled(purged.scheduled())
-                .setPlan(purged.plan());
+                .setPlan(planned.plan().orElseThrow().token());
         for (Purged.Partition partition : purged.partitions()) {
             response.addPartitionsBuilder()
                     .setTopic(partition.topic().name())

@@ -1,9 +1,11 @@
 package io.mq.grpc.wire;
 
 import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.group.TopicSeekResult;
 import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.plan.Planned;
 import io.mq.proto.SeekResponse;
 import io.mq.proto.SoughtPartition;
 import io.mq.proto.StartPosition.PositionCase;
@@ -32,12 +34,13 @@ public final class SeekMessages {
                 request.getTopic(),
                 request.hasPartition() ? OptionalInt.of(request.getPartition()) : OptionalInt.empty(),
                 StartPositions.of("to", request.getTo()),
-                request.getDryRun());
+                request.getDryRun(),
+                request.getSkipUnsettled());
     }
 
-    public static SeekResponse toProto(List<Sought> partitions) {
+    public static SeekResponse toProto(Planned<List<TopicSeekResult>> sought) {
         SeekResponse.Builder response = SeekResponse.newBuilder();
-        partitions.forEach(partition -> response.addPartitions(toProto(partition)));
+        sought.result().get(0).partitions().forEach(partition -> response.addPartitions(toProto(partition)));
         return response.build();
     }
 

@@ -1,6 +1,7 @@
 package io.mq.web.problem;
 
 import io.mq.core.error.BrokerException;
+import io.mq.core.plan.Plan;
 import io.mq.web.request.Field;
 import jakarta.json.bind.Jsonb;
 import jakarta.json.bind.JsonbBuilder;
@@ -11,6 +12,7 @@ import jakarta.ws.rs.core.Response.ResponseBuilder;
 import jakarta.ws.rs.core.Response.Status;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +38,13 @@ public record Problem(
         @Schema(description = "A stable name that programs may switch on")
         String reason,
 
-        Map<String, String> metadata) {
+        Map<String, String> metadata,
+
+        @Schema(description = "Only for PLAN_CHANGED: what the request would do now")
+        List<PlanEffect> effects,
+
+        @Schema(description = "Only for PLAN_CHANGED: the plan that confirms these effects")
+        String plan) {
 
     public static final String MEDIA_TYPE = "application/problem+json";
 
@@ -50,7 +58,7 @@ public record Problem(
     private static final String TYPE_PREFIX = "urn:mq:problem:";
 
     public static Problem of(BrokerException e) {
-        return of(statusOf(e), e.reason().name(), e.getMessage(), e.metadata());
+        return of(statusOf(e), e.reason().name(), e.getMessage(), e.metadata(), e.detail(Plan.class));
     }
 
     /** Describes an HTTP-level error, such as an unknown path or an unsupported method or media type. */
@@ -75,13 +83,27 @@ public record Problem(
         String reason = known == null
                 ? "HTTP_" + status
                 : known.getReasonPhrase().toUpperCase(Locale.ROOT).replaceAll("[^A-Z]+", "_");
-        return of(status, reason, detail + "; /openapi, under mq's base URL, describes the API", Map.of());
+        return of(
+                status,
+                reason,
+                detail + "; /openapi, under mq's base URL, describes the API",
+                Map.of(),
+                Optional.empty());
     }
 
-    private static Problem of(int status, String reason, String detail, Map<String, String> metadata) {
+    private static Problem of(
+            int status, String reason, String detail, Map<String, String> metadata, Optional<Plan> plan) {
         String title =
                 reason.charAt(0) + reason.substring(1).toLowerCase(Locale.ROOT).replace('_', ' ');
-        return new Problem(TYPE_PREFIX + reason, title, status, detail, reason, metadata);
+        return new Problem(
+                TYPE_PREFIX + reason,
+                title,
+                status,
+                detail,
+                reason,
+                metadata,
+                plan.map(PlanEffect::allOf).orElse(null),
+                plan.map(Plan::token).orElse(null));
     }
 
     ResponseBuilder response() {

@@ -28,6 +28,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
@@ -126,7 +128,31 @@ public final class AccessJson {
 
     /** A request to change a user. Omitted fields stay unchanged. */
     @Schema(additionalProperties = Schema.False.class)
-    public record AlterUser(@Schema(format = "password") String password, List<String> roles) {
+    public record AlterUser(
+            @Schema(format = "password") String password,
+            @Schema(description = "Replaces all roles") List<String> roles,
+
+            @Schema(nullable = true, description = "Adds roles, and keeps the others")
+            List<String> addRoles,
+
+            @Schema(nullable = true, description = "Removes roles, and keeps the others")
+            List<String> removeRoles) {
+
+        public boolean editsRoles() {
+            boolean edits = addRoles != null || removeRoles != null;
+            if (edits && roles != null) {
+                throw Field.invalid("roles", "replaces all roles; omit either it, or addRoles and removeRoles");
+            }
+            return edits;
+        }
+
+        public Set<String> added() {
+            return addRoles == null ? Set.of() : Set.copyOf(addRoles);
+        }
+
+        public Set<String> removed() {
+            return removeRoles == null ? Set.of() : Set.copyOf(removeRoles);
+        }
 
         public Optional<Set<String>> roleSet() {
             return Optional.ofNullable(roles).map(Set::copyOf);
@@ -228,6 +254,46 @@ public final class AccessJson {
                     quota.bounds().get(QuotaLimit.CONSUME_MESSAGES),
                     quota.bounds().get(QuotaLimit.CONNECTIONS),
                     quota.bounds().get(QuotaLimit.TOPICS));
+        }
+    }
+
+    @Schema(
+            description = "A change of a quota. Omitted limits stay unchanged",
+            additionalProperties = Schema.False.class)
+    public record AlterQuota(
+            @Schema(description = "The user; specify either user or role")
+            String user,
+
+            String role,
+            @Schema(minimum = "1024") @Within(min = 1024) Long publishBytes,
+            @Schema(minimum = "1024") @Within(min = 1024) Long consumeBytes,
+            @Schema(minimum = "1") @Within(min = 1) Long publishMessages,
+            @Schema(minimum = "1") @Within(min = 1) Long consumeMessages,
+            @Schema(minimum = "1") @Within(min = 1) Long connections,
+            @Schema(minimum = "0") @Within(min = 0) Long topics,
+
+            @Schema(nullable = true, description = "The limits to remove, such as publishBytes")
+            List<String> remove) {
+
+        public Quota read() {
+            return new QuotaJson(
+                            user,
+                            role,
+                            publishBytes,
+                            consumeBytes,
+                            publishMessages,
+                            consumeMessages,
+                            connections,
+                            topics)
+                    .read();
+        }
+
+        public Set<QuotaLimit> removed() {
+            return Stream.ofNullable(remove)
+                    .flatMap(List::stream)
+                    .map(name ->
+                            EnumNames.read("remove", name.replaceAll("(?<=[a-z])(?=[A-Z])", "_"), QuotaLimit.values()))
+                    .collect(Collectors.toSet());
         }
     }
 

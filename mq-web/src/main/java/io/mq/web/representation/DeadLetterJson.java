@@ -32,6 +32,9 @@ public final class DeadLetterJson {
         if ("".equals(search)) {
             throw Field.invalid("search", "is empty; give the text to find, or omit it to select all messages");
         }
+        if ("none".equalsIgnoreCase(cause)) {
+            return filter(null, reason, pattern, search).withoutCause();
+        }
         return new FailureFilter(
                 Optional.ofNullable(cause).map(text -> EnumNames.read("cause", text, Cause.values())),
                 Optional.ofNullable(reason),
@@ -141,8 +144,8 @@ public final class DeadLetterJson {
             List<QueueJson.Place> messages,
 
             @Schema(
-                    enumeration = {"rejected", "attempts_exhausted", "lease_expired", "time_limit"},
-                    description = "Only messages with this failure cause")
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired", "time_limit", "none"},
+                    description = "Only messages with this failure cause; none for those that a consumer has parked")
             String cause,
 
             @Schema(description = "Only messages with exactly this reason; empty for those without one")
@@ -159,7 +162,9 @@ public final class DeadLetterJson {
             Integer expected,
 
             @Schema(description = "Only count the matching messages")
-            Boolean dryRun) {
+            Boolean dryRun,
+
+            @Schema(description = PlanJson.PLAN) String plan) {
 
         public DiscardRequest toRequest() {
             return new DiscardRequest(

@@ -10,12 +10,14 @@ import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.config.DurationText;
 import io.mq.core.delivery.MemberDescription;
 import io.mq.core.delivery.StartPosition;
-import io.mq.core.filter.HyphenatedNames;
+import io.mq.core.filter.Ambiguities;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.GroupSample;
+import io.mq.core.plan.Planned;
+import io.mq.web.problem.PlanEffect;
 import io.mq.web.representation.QueueJson.QueueTopic;
 import io.mq.web.representation.StallJson.GroupStall;
 import io.mq.web.request.Field;
@@ -296,7 +298,7 @@ public final class GroupJson {
                     group.memberCount(),
                     group.pause().map(Pause::of).orElse(null),
                     compacted.isEmpty() ? null : compacted,
-                    HyphenatedNames.warning(group.settings().filter()).orElse(null),
+                    Ambiguities.warning(group.settings().filter()).orElse(null),
                     group.kafkaId().equals(group.group()) ? null : group.kafkaId());
         }
     }
@@ -502,7 +504,17 @@ public final class GroupJson {
             Boolean dryRun,
 
             @Schema(description = "Seek in all of the group's topics instead of one; requires to or time")
-            Boolean allTopics) {
+            Boolean allTopics,
+
+            @Schema(
+                    description =
+                            "A queue group drops its unsettled messages before the position, as it always does for latest")
+            Boolean skipUnsettled,
+
+            @Schema(description = "Create the group if it does not exist, instead of refusing the seek")
+            Boolean create,
+
+            @Schema(description = PlanJson.PLAN) String plan) {
 
         public SeekRequest asRequest(String group) {
             if (topic == null) {
@@ -513,12 +525,13 @@ public final class GroupJson {
                     topic,
                     partition == null ? OptionalInt.empty() : OptionalInt.of(partition),
                     position(),
-                    Boolean.TRUE.equals(dryRun));
+                    Boolean.TRUE.equals(dryRun),
+                    Boolean.TRUE.equals(skipUnsettled));
         }
 
         public StartPosition positionInAllTopics() {
-            if (topic != null || partition != null || offset != null) {
-                throw Field.invalid("allTopics", "requires to or time; omit topic, partition and offset");
+            if (topic != null || partition != null || offset != null || Boolean.TRUE.equals(create)) {
+                throw Field.invalid("allTopics", "requires to or time; omit topic, partition, offset and create");
             }
             return position();
         }
@@ -566,12 +579,19 @@ public final class GroupJson {
     }
 
     @Schema(requiredProperties = "partitions")
-    public record SoughtGroup(List<SoughtPartition> partitions) {
+    public record SoughtGroup(
+            List<SoughtPartition> partitions,
+            @Schema(description = PlanJson.EFFECTS) List<PlanEffect> effects,
+            @Schema(description = PlanJson.TOKEN) String plan) {
 
-        public static SoughtGroup of(List<TopicSeekResult> topics) {
-            return new SoughtGroup(topics.stream()
-                    .flatMap(each -> each.partitions().stream().map(sought -> SoughtPartition.of(each.topic(), sought)))
-                    .toList());
+        public static SoughtGroup of(Planned<List<TopicSeekResult>> topics) {
+            return new SoughtGroup(
+                    topics.result().stream()
+                            .flatMap(each ->
+                                    each.partitions().stream().map(sought -> SoughtPartition.of(each.topic(), sought)))
+                            .toList(),
+                    PlanJson.effects(topics.plan()),
+                    PlanJson.token(topics.plan()));
         }
     }
 

@@ -2,6 +2,8 @@ package io.mq.web.representation;
 
 import io.mq.core.broker.group.AbsentGroup;
 import io.mq.core.broker.group.IdleGroup;
+import io.mq.core.plan.Planned;
+import io.mq.web.problem.PlanEffect;
 import io.mq.web.request.Required;
 import java.time.Duration;
 import java.util.List;
@@ -31,17 +33,23 @@ public final class IdleGroupJson {
             @Schema(description = "Also delete groups that have settings or unsettled messages, or hold messages back")
             Boolean force,
 
-            @Schema(description = "Report the result without changing anything")
-            Boolean dryRun) {}
+            @Schema(description = PlanJson.DRY_RUN) Boolean dryRun,
+            @Schema(description = PlanJson.PLAN) String plan) {}
 
     @Schema(description = "The matching groups, sorted by name", requiredProperties = "groups")
-    public record PrunedGroups(List<PrunedGroup> groups) {
+    public record PrunedGroups(
+            List<PrunedGroup> groups,
+            @Schema(description = PlanJson.EFFECTS) List<PlanEffect> effects,
+            @Schema(description = PlanJson.TOKEN) String plan) {
 
-        public static PrunedGroups of(List<IdleGroup> groups) {
-            return new PrunedGroups(groups.stream()
-                    .map(each -> new PrunedGroup(
-                            each.group(), each.idle().toSeconds(), each.isKept() ? each.keptBecause() : null))
-                    .toList());
+        public static PrunedGroups of(Planned<List<IdleGroup>> groups) {
+            return new PrunedGroups(
+                    groups.result().stream()
+                            .map(each -> new PrunedGroup(
+                                    each.group(), each.idle().toSeconds(), each.isKept() ? each.keptBecause() : null))
+                            .toList(),
+                    PlanJson.effects(groups.plan()),
+                    PlanJson.token(groups.plan()));
         }
     }
 

@@ -2,12 +2,12 @@ package io.mq.web.representation;
 
 import io.mq.core.backlog.Loss;
 import io.mq.core.delivery.StartPosition;
-import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.plan.Planned;
 import io.mq.core.queue.maintenance.Purged;
+import io.mq.web.problem.PlanEffect;
 import io.mq.web.request.Field;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
@@ -15,14 +15,9 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 public final class PurgeJson {
 
     private static final String PARTITION = "Defaults to all partitions";
-    private static final String DRY_RUN = "Report the result without changing anything";
     private static final String PLAN = "The plan of a dry run; messages published after that dry run are kept";
 
     private PurgeJson() {}
-
-    public static PurgeOptions options(Boolean dryRun, String plan) {
-        return new PurgeOptions(Boolean.TRUE.equals(dryRun), Optional.ofNullable(plan));
-    }
 
     public static OptionalInt partition(Integer partition) {
         return partition == null ? OptionalInt.empty() : OptionalInt.of(partition);
@@ -31,7 +26,7 @@ public final class PurgeJson {
     @Schema(description = "A request to delete all messages of a topic", additionalProperties = Schema.False.class)
     public record PurgeTopic(
             @Schema(description = PARTITION) Integer partition,
-            @Schema(description = DRY_RUN) Boolean dryRun,
+            @Schema(description = PlanJson.DRY_RUN) Boolean dryRun,
             @Schema(description = PLAN) String plan) {}
 
     @Schema(
@@ -49,7 +44,7 @@ public final class PurgeJson {
                     description = "Keep the messages appended at or after this time")
             Instant beforeTime,
 
-            @Schema(description = DRY_RUN) Boolean dryRun,
+            @Schema(description = PlanJson.DRY_RUN) Boolean dryRun,
             @Schema(description = PLAN) String plan) {
 
         public StartPosition position() {
@@ -67,7 +62,7 @@ public final class PurgeJson {
             @Schema(description = "Defaults to all of the group's topics that the caller may see")
             String topic,
 
-            @Schema(description = DRY_RUN) Boolean dryRun,
+            @Schema(description = PlanJson.DRY_RUN) Boolean dryRun,
             @Schema(description = PLAN) String plan) {}
 
     @Schema(
@@ -92,9 +87,12 @@ public final class PurgeJson {
             long scheduled,
 
             @Schema(description = "Send this with the same request to remove only what the dry run covered")
-            String plan) {
+            String plan,
 
-        public static PurgeResult of(Purged purged) {
+            @Schema(description = "What the purge does") List<PlanEffect> effects) {
+
+        public static PurgeResult of(Planned<Purged> planned) {
+            Purged purged = planned.result();
             return new PurgeResult(
                     purged.messages(),
                     purged.bytes(),
@@ -102,7 +100,8 @@ public final class PurgeJson {
                     purged.groups().stream().map(PurgedGroup::of).toList(),
                     purged.hiddenGroups(),
                     purged.scheduled(),
-                    purged.plan());
+                    PlanJson.token(planned.plan()),
+                    PlanJson.effects(planned.plan()));
         }
     }
 

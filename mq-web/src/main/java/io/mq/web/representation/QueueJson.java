@@ -1,8 +1,10 @@
 package io.mq.web.representation;
 
+import io.mq.batch.Record.Header;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.config.DurationText;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.plan.Planned;
 import io.mq.core.queue.admin.Explanation;
 import io.mq.core.queue.admin.FailureFilter;
 import io.mq.core.queue.admin.ListedMessage;
@@ -12,6 +14,7 @@ import io.mq.core.queue.admin.QueueStatistics;
 import io.mq.core.queue.admin.RedriveRequest;
 import io.mq.core.queue.admin.RedriveSelection;
 import io.mq.core.queue.context.QueuedRecord;
+import io.mq.web.problem.PlanEffect;
 import io.mq.web.representation.MessageJson.Content;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
@@ -150,10 +153,18 @@ public final class QueueJson {
             @Schema(description = "Headers to set; they replace headers with the same names")
             Map<String, String> headers,
 
+            @Schema(nullable = true, description = "Like headers, for repeated names and binary values")
+            List<MessageJson.HeaderEntry> headerList,
+
             @Schema(nullable = true, description = "The names of headers to remove; applied before headers are set")
             List<String> removeHeaders,
 
-            @Schema(ref = "Encoding") Encoding encoding) {}
+            @Schema(ref = "Encoding") Encoding encoding) {
+
+        public List<Header> headersToSet() {
+            return MessageJson.HeaderEntry.merge(headerList, headers);
+        }
+    }
 
     @Schema(requiredProperties = "messages", additionalProperties = Schema.False.class)
     public record Selection(
@@ -177,7 +188,19 @@ public final class QueueJson {
     @Schema(requiredProperties = "changed")
     public record Changed(
             @Schema(description = "The number of messages changed; messages in other states are ignored")
-            int changed) {}
+            int changed,
+
+            @Schema(description = PlanJson.EFFECTS) List<PlanEffect> effects,
+            @Schema(description = PlanJson.TOKEN) String plan) {
+
+        public static Changed of(int changed) {
+            return of(Planned.done(changed));
+        }
+
+        public static Changed of(Planned<Integer> changed) {
+            return new Changed(changed.result(), PlanJson.effects(changed.plan()), PlanJson.token(changed.plan()));
+        }
+    }
 
     @Schema(additionalProperties = Schema.False.class)
     public record Redrive(
@@ -194,13 +217,14 @@ public final class QueueJson {
             @Schema(
                     minimum = "1",
                     maximum = "100000",
-                    description = "For start, the total rate across all partitions; defaults to 1000")
+                    description =
+                            "The total rate across all partitions; for start it defaults to 1000, and for resume to the current rate")
             @Within(min = 1, max = 100_000)
             Integer perSecond,
 
             @Schema(
-                    enumeration = {"rejected", "attempts_exhausted", "lease_expired", "time_limit"},
-                    description = "Only messages with this failure cause")
+                    enumeration = {"rejected", "attempts_exhausted", "lease_expired", "time_limit", "none"},
+                    description = "Only messages with this failure cause; none for those that a consumer has parked")
             String cause,
 
             @Schema(description = "Only messages with exactly this reason; empty for those without one")
@@ -218,9 +242,11 @@ public final class QueueJson {
             String state,
 
             @Schema(description = "Only count the matching messages")
-            Boolean dryRun) {
+            Boolean dryRun,
 
-        /** Returns empty if the request neither filters nor counts messages. */
+            @Schema(description = PlanJson.PLAN) String plan) {
+
+        /** Returns empty if the request neither filters nor counts messages, and has no plan. */
         public Optional<RedriveSelection> toSelection() {
             RedriveRequest request = toRequest();
             FailureFilter filter = DeadLetterJson.filter(cause, reason, pattern, search);
@@ -232,12 +258,12 @@ public final class QueueJson {
                         "reason",
                         "and the other filters select the messages for a new redrive; omit messages and action");
             }
-            if (isDryRun && !starts) {
-                throw Field.invalid("dryRun", "applies only to a new redrive; omit action");
+            if ((isDryRun || plan != null) && !starts) {
+                throw Field.invalid(isDryRun ? "dryRun" : "plan", "applies only to a new redrive; omit action");
             }
             List<DeliveryState> states =
                     filters ? List.of(DeadLetterJson.state(state)) : List.of(DeliveryState.DEAD, DeliveryState.PARKED);
-            return filters || isDryRun
+            return filters || isDryRun || plan != null
                     ? Optional.of(new RedriveSelection(request, states, filter, isDryRun))
                     : Optional.empty();
         }
@@ -265,16 +291,35 @@ public final class QueueJson {
             long redriven,
             long remaining,
 
-            @Schema(description = "The number of messages that the request selected; only with a filter or dryRun")
-            Integer matched) {
+            @Schema(
+                    description =
+                            "The number of messages that the request selected; only with a filter, dryRun or plan")
+            Integer matched,
+
+            @Schema(
+                    description =
+                            "Beside matched: whether the messages return at once, while an earlier redrive stays as it is")
+            Boolean immediate,
+
+            @Schema(description = PlanJson.EFFECTS) List<PlanEffect> effects,
+            @Schema(description = PlanJson.TOKEN) String plan) {
 
         public static RedriveJob of(RedriveProgress progress) {
-            return new RedriveJob(EnumNames.of(progress.state()), progress.redriven(), progress.remaining(), null);
+            return new RedriveJob(
+                    EnumNames.of(progress.state()), progress.redriven(), progress.remaining(), null, null, null, null);
         }
 
-        public static RedriveJob of(RedriveSelection.Result result) {
+        public static RedriveJob of(Planned<RedriveSelection.Result> planned) {
+            RedriveSelection.Result result = planned.result();
             RedriveProgress job = result.job();
-            return new RedriveJob(EnumNames.of(job.state()), job.redriven(), job.remaining(), result.matched());
+            return new RedriveJob(
+                    EnumNames.of(job.state()),
+                    job.redriven(),
+                    job.remaining(),
+                    result.matched(),
+                    result.isImmediate(),
+                    PlanJson.effects(planned.plan()),
+                    PlanJson.token(planned.plan()));
         }
     }
 

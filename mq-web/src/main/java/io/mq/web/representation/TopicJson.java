@@ -10,7 +10,10 @@ import io.mq.core.message.TopicSetting;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Sample;
 import io.mq.core.overview.Traffic;
+import io.mq.core.plan.Plan;
+import io.mq.core.plan.Planned;
 import io.mq.core.state.log.LogGap;
+import io.mq.web.problem.PlanEffect;
 import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
@@ -213,7 +216,9 @@ public final class TopicJson {
             @Schema(minimum = "0", description = "Unchanged if omitted or 0") @Within(min = 0)
             Integer partitions,
 
-            TopicSettings config) {}
+            TopicSettings config,
+            @Schema(description = PlanJson.DRY_RUN) Boolean dryRun,
+            @Schema(description = PlanJson.PLAN) String plan) {}
 
     @Schema(requiredProperties = {"name", "partitions", "messages", "bytes"})
     public record TopicSummary(
@@ -318,16 +323,20 @@ public final class TopicJson {
             String warning,
 
             @Schema(description = "Only when a topic is described: up to 20 idle groups for which it keeps messages")
-            List<IdleGroupJson.HoldingGroup> absentGroups) {
+            List<IdleGroupJson.HoldingGroup> absentGroups,
+
+            @Schema(description = PlanJson.EFFECTS) List<PlanEffect> effects,
+            @Schema(description = PlanJson.TOKEN) String plan) {
         public static TopicDetails of(TopicDescription description) {
-            return of(description, Optional.empty(), Optional.empty(), List.of());
+            return of(description, Optional.empty(), Optional.empty(), List.of(), Optional.empty());
         }
 
         public static TopicDetails of(
                 TopicDescription description,
                 Optional<Traffic> rate,
                 Optional<String> warning,
-                List<AbsentGroup> absent) {
+                List<AbsentGroup> absent,
+                Optional<Plan> plan) {
             Map<String, String> sources = new LinkedHashMap<>();
             description.configSources().forEach((name, source) -> sources.put(name, source.toString()));
             return new TopicDetails(
@@ -352,22 +361,30 @@ public final class TopicJson {
                             ? null
                             : absent.stream()
                                     .map(IdleGroupJson.HoldingGroup::of)
-                                    .toList());
+                                    .toList(),
+                    PlanJson.effects(plan),
+                    PlanJson.token(plan));
         }
     }
 
     @Schema(description = "A request to let readers pass lost offsets", additionalProperties = Schema.False.class)
     public record AcceptGaps(
-            @Schema(description = "Report the result without changing anything")
-            Boolean dryRun) {}
+            @Schema(description = PlanJson.DRY_RUN) Boolean dryRun,
+            @Schema(description = PlanJson.PLAN) String plan) {}
 
     @Schema(description = "The gaps that the request has accepted, or would accept", requiredProperties = "gaps")
-    public record AcceptedGaps(List<LostOffsets> gaps) {
+    public record AcceptedGaps(
+            List<LostOffsets> gaps,
+            @Schema(description = PlanJson.EFFECTS) List<PlanEffect> effects,
+            @Schema(description = PlanJson.TOKEN) String plan) {
 
-        public static AcceptedGaps of(List<LogGap> gaps) {
-            return new AcceptedGaps(gaps.stream()
-                    .map(gap -> new LostOffsets(gap.partition().partition(), gap.start(), gap.end()))
-                    .toList());
+        public static AcceptedGaps of(Planned<List<LogGap>> gaps) {
+            return new AcceptedGaps(
+                    gaps.result().stream()
+                            .map(gap -> new LostOffsets(gap.partition().partition(), gap.start(), gap.end()))
+                            .toList(),
+                    PlanJson.effects(gaps.plan()),
+                    PlanJson.token(gaps.plan()));
         }
     }
 

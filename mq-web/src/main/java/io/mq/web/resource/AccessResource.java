@@ -4,6 +4,7 @@ import io.mq.core.session.Audit;
 import io.mq.core.session.Session;
 import io.mq.web.representation.AccessJson;
 import io.mq.web.representation.AccessJson.AddRule;
+import io.mq.web.representation.AccessJson.AlterQuota;
 import io.mq.web.representation.AccessJson.AlterUser;
 import io.mq.web.representation.AccessJson.AuditEvent;
 import io.mq.web.representation.AccessJson.AuditEventList;
@@ -83,8 +84,11 @@ public class AccessResource {
     @Path("users/{name}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<UserDetails> alterUser(@PathParam("name") String name, AlterUser change) {
+        Optional<String> password = Optional.ofNullable(change.password());
         return responder.of(
-                session.access().alterUser(name, Optional.ofNullable(change.password()), change.roleSet()),
+                change.editsRoles()
+                        ? session.access().alterUser(name, password, change.added(), change.removed())
+                        : session.access().alterUser(name, password, change.roleSet()),
                 UserDetails::of);
     }
 
@@ -128,6 +132,13 @@ public class AccessResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<QuotaJson> setQuota(QuotaJson quota) {
         return responder.of(session.access().setQuota(quota.read()), QuotaJson::of);
+    }
+
+    @PATCH
+    @Path("quotas")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<QuotaJson> alterQuota(AlterQuota change) {
+        return responder.of(session.access().alterQuota(change.read(), change.removed()), QuotaJson::of);
     }
 
     @DELETE

@@ -2,11 +2,13 @@ package io.mq.web.resource;
 
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.TopicSeekResult;
-import io.mq.core.filter.HyphenatedNames;
+import io.mq.core.filter.Ambiguities;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.GroupSample;
-import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.plan.Confirmation;
+import io.mq.core.plan.Planned;
 import io.mq.core.session.Session;
 import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.GroupJson.CommitOffset;
@@ -19,6 +21,7 @@ import io.mq.web.representation.GroupJson.Pause;
 import io.mq.web.representation.GroupJson.PauseGroup;
 import io.mq.web.representation.GroupJson.SeekGroup;
 import io.mq.web.representation.GroupJson.SoughtGroup;
+import io.mq.web.representation.PlanJson;
 import io.mq.web.representation.PurgeJson;
 import io.mq.web.representation.PurgeJson.PurgeResult;
 import io.mq.web.request.Required;
@@ -113,23 +116,18 @@ public class GroupsResource {
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
-        boolean namesModeOrTopics =
-                change.ackMode() != null || !change.topicsToAdd().isEmpty();
-        return configure(group, change, session.queues().creationWarning(group, namesModeOrTopics));
+        return respond(session.queues().changeGroup(group, change.toChange(), change.topicsToAdd()));
     }
 
-    private CompletionStage<GroupConfig> configure(String group, GroupConfig change, Optional<String> warning) {
-        return responder.of(
-                session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()),
-                settings -> GroupConfig.of(
-                        settings, HyphenatedNames.warning(settings.filter()).or(() -> warning)));
+    private CompletionStage<GroupConfig> respond(CompletionStage<GroupSettings> altered) {
+        return responder.of(altered, settings -> GroupConfig.of(settings, Ambiguities.warning(settings.filter())));
     }
 
     @PUT
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> put(@PathParam("group") String group, GroupConfig change) {
-        return configure(group, change, Optional.empty());
+        return respond(session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()));
     }
 
     @POST
@@ -149,9 +147,10 @@ public class GroupsResource {
 
     @DELETE
     @Path("{group}")
-    public CompletionStage<Response> delete(@PathParam("group") String group) {
+    public CompletionStage<Response> delete(@PathParam("group") String group, @BeanParam PlanParameters parameters) {
         return responder.of(
-                session.deleteGroup(group), deleted -> Response.noContent().build());
+                session.plans().deleteGroup(group, parameters.confirmation()),
+                planned -> PlanParameters.respond(planned, deleted -> Response.noContent()));
     }
 
     @GET
@@ -179,18 +178,27 @@ public class GroupsResource {
     @Path("{group}/purge")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<PurgeResult> purge(@PathParam("group") String group, PurgeJson.PurgeGroup purge) {
-        PurgeOptions options = PurgeJson.options(purge.dryRun(), purge.plan());
+        Confirmation confirmation = PlanJson.confirmation(purge.dryRun(), purge.plan());
         return responder.of(
-                session.purges().group(group, Optional.ofNullable(purge.topic()), options), PurgeResult::of);
+                session.plans().purgeGroup(group, Optional.ofNullable(purge.topic()), confirmation), PurgeResult::of);
     }
 
     @POST
     @Path("{group}/seek")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<SoughtGroup> seek(@PathParam("group") String group, SeekGroup seek) {
-        CompletionStage<List<TopicSeekResult>> sought = Boolean.TRUE.equals(seek.allTopics())
-                ? session.seekAllTopics(group, seek.positionInAllTopics(), Boolean.TRUE.equals(seek.dryRun()))
-                : responder.of(session.seekTopic(seek.asRequest(group)), List::of);
+        CompletionStage<Planned<List<TopicSeekResult>>> sought = Boolean.TRUE.equals(seek.allTopics())
+                ? session.plans()
+                        .seekAllTopics(
+                                group,
+                                seek.positionInAllTopics(),
+                                Boolean.TRUE.equals(seek.skipUnsettled()),
+                                PlanJson.confirmation(seek.dryRun(), seek.plan()))
+                : session.plans()
+                        .seek(
+                                seek.asRequest(group),
+                                Boolean.TRUE.equals(seek.create()),
+                                Optional.ofNullable(seek.plan()));
         return responder.of(sought, SoughtGroup::of);
     }
 }

@@ -3,6 +3,7 @@ package io.mq.web.resource;
 import io.mq.core.session.Session;
 import io.mq.web.representation.IdleGroupJson.PruneGroups;
 import io.mq.web.representation.IdleGroupJson.PrunedGroups;
+import io.mq.web.representation.PlanJson;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -30,11 +31,12 @@ public class IdleGroupsResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<PrunedGroups> prune(PruneGroups prune) {
         return responder.of(
-                session.pruneGroups(
-                        Objects.requireNonNullElse(prune.prefix(), ""),
-                        prune.idle(),
-                        Boolean.TRUE.equals(prune.force()),
-                        Boolean.TRUE.equals(prune.dryRun())),
+                session.plans()
+                        .pruneGroups(
+                                Objects.requireNonNullElse(prune.prefix(), ""),
+                                prune.idle(),
+                                Boolean.TRUE.equals(prune.force()),
+                                PlanJson.confirmation(prune.dryRun(), prune.plan())),
                 PrunedGroups::of);
     }
 }

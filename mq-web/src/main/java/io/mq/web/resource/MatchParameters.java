@@ -1,7 +1,7 @@
 package io.mq.web.resource;
 
+import io.mq.core.filter.Ambiguities;
 import io.mq.core.filter.Filter;
-import io.mq.core.filter.HyphenatedNames;
 import io.mq.core.search.Criteria;
 import io.mq.web.representation.EnumNames;
 import io.mq.web.request.Field;
@@ -54,7 +54,7 @@ public abstract class MatchParameters {
     }
 
     Optional<String> warning() {
-        return HyphenatedNames.warningForSearch(filter);
+        return Ambiguities.warningForSearch(filter);
     }
 
     /** Rejects empty values. Ignoring {@code key=$UNSET} or a bare {@code dryRun} would cancel more than was meant. */

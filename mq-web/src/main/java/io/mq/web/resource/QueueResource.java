@@ -234,7 +234,10 @@ public class QueueResource {
             @PathParam("partition") Integer partition,
             @PathParam("offset") Long offset,
             EditMessage edit) {
-        if (edit.payload() == null && edit.headers() == null && edit.removeHeaders() == null) {
+        if (edit.payload() == null
+                && edit.headers() == null
+                && edit.headerList() == null
+                && edit.removeHeaders() == null) {
             throw Field.invalid("payload", "or headers or removeHeaders is required");
         }
         Encoding encoding = Objects.requireNonNullElse(edit.encoding(), Encoding.BASE64);
@@ -251,7 +254,7 @@ public class QueueResource {
                                 group,
                                 new MessagePlace(partition, offset),
                                 payload,
-                                edit.headers() == null ? List.of() : MessageJson.headersOf(edit.headers()),
+                                edit.headersToSet(),
                                 edit.removeHeaders() == null ? Set.of() : Set.copyOf(edit.removeHeaders()))))
                 .thenCompose(edited -> responder.sendJson(encoding, body -> QueuedMessage.of(edited, body)));
     }
@@ -261,7 +264,7 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> free(
             @PathParam("topic") String topic, @PathParam("group") String group, Selection selection) {
-        return responder.of(session.queues().free(topic, group, Place.read(selection.messages())), Changed::new);
+        return responder.of(session.queues().free(topic, group, Place.read(selection.messages())), Changed::of);
     }
 
     @POST
@@ -303,7 +306,9 @@ public class QueueResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Changed> discard(
             @PathParam("topic") String topic, @PathParam("group") String group, Discard input) {
-        return responder.of(session.queues().discard(topic, group, input.toRequest()), Changed::new);
+        return responder.of(
+                session.plans().discard(topic, group, input.toRequest(), Optional.ofNullable(input.plan())),
+                Changed::of);
     }
 
     @POST
@@ -313,7 +318,9 @@ public class QueueResource {
             @PathParam("topic") String topic, @PathParam("group") String group, Redrive input) {
         Optional<RedriveSelection> selection = input.toSelection();
         return selection.isPresent()
-                ? responder.of(session.queues().redrive(topic, group, selection.get()), RedriveJob::of)
+                ? responder.of(
+                        session.plans().redrive(topic, group, selection.get(), Optional.ofNullable(input.plan())),
+                        RedriveJob::of)
                 : responder.of(session.queues().redrive(topic, group, input.toRequest()), RedriveJob::of);
     }
 

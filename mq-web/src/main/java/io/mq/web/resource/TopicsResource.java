@@ -5,9 +5,10 @@ import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Sample;
-import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.plan.Confirmation;
 import io.mq.core.session.Session;
 import io.mq.web.representation.EnumNames;
+import io.mq.web.representation.PlanJson;
 import io.mq.web.representation.PurgeJson;
 import io.mq.web.representation.PurgeJson.PurgeResult;
 import io.mq.web.representation.ShreddedTopic;
@@ -120,7 +121,8 @@ public class TopicsResource {
                             description,
                             Optional.of(sample.rateOf(description.topic())),
                             Optional.empty(),
-                            session.absentGroups(description.topic())));
+                            session.absentGroups(description.topic()),
+                            Optional.empty()));
         });
     }
 
@@ -131,24 +133,32 @@ public class TopicsResource {
         int partitions = request.partitions() == null ? 0 : request.partitions();
         Optional<String> warning = session.partitionsWarning(topic, partitions);
         return responder.of(
-                session.alterTopic(topic, partitions, TopicSettings.read(request.config())),
-                altered -> TopicDetails.of(session.describeTopic(altered), Optional.empty(), warning, List.of()));
+                session.plans()
+                        .alterTopic(
+                                topic,
+                                partitions,
+                                TopicSettings.read(request.config()),
+                                PlanJson.confirmation(request.dryRun(), request.plan())),
+                altered -> TopicDetails.of(
+                        session.describeTopic(altered.result()), Optional.empty(), warning, List.of(), altered.plan()));
     }
 
     @DELETE
     @Path("{topic}")
-    public CompletionStage<Response> delete(@PathParam("topic") String topic) {
+    public CompletionStage<Response> delete(@PathParam("topic") String topic, @BeanParam PlanParameters parameters) {
         return responder.of(
-                session.deleteTopic(topic), deleted -> Response.noContent().build());
+                session.plans().deleteTopic(topic, parameters.confirmation()),
+                planned -> PlanParameters.respond(planned, deleted -> Response.noContent()));
     }
 
     @POST
     @Path("{topic}/purge")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<PurgeResult> purge(@PathParam("topic") String topic, PurgeJson.PurgeTopic purge) {
-        PurgeOptions options = PurgeJson.options(purge.dryRun(), purge.plan());
+        Confirmation confirmation = PlanJson.confirmation(purge.dryRun(), purge.plan());
         return responder.of(
-                session.purges().topic(topic, PurgeJson.partition(purge.partition()), StartPosition.LATEST, options),
+                session.plans()
+                        .purgeTopic(topic, PurgeJson.partition(purge.partition()), StartPosition.LATEST, confirmation),
                 PurgeResult::of);
     }
 
@@ -156,9 +166,9 @@ public class TopicsResource {
     @Path("{topic}/trim")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<PurgeResult> trim(@PathParam("topic") String topic, PurgeJson.TrimTopic trim) {
-        PurgeOptions options = PurgeJson.options(trim.dryRun(), trim.plan());
+        Confirmation confirmation = PlanJson.confirmation(trim.dryRun(), trim.plan());
         return responder.of(
-                session.purges().topic(topic, PurgeJson.partition(trim.partition()), trim.position(), options),
+                session.plans().purgeTopic(topic, PurgeJson.partition(trim.partition()), trim.position(), confirmation),
                 PurgeResult::of);
     }
 
@@ -166,13 +176,18 @@ public class TopicsResource {
     @Path("{topic}/accept-gaps")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<AcceptedGaps> acceptGaps(@PathParam("topic") String topic, AcceptGaps accept) {
-        return responder.of(session.acceptGaps(topic, Boolean.TRUE.equals(accept.dryRun())), AcceptedGaps::of);
+        return responder.of(
+                session.plans().acceptGaps(topic, PlanJson.confirmation(accept.dryRun(), accept.plan())),
+                AcceptedGaps::of);
     }
 
     @POST
     @Path("{topic}/shred")
     @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
-    public CompletionStage<ShreddedTopic> shred(@PathParam("topic") String topic) {
-        return responder.of(session.shredTopic(topic), ShreddedTopic::of);
+    public CompletionStage<Response> shred(@PathParam("topic") String topic, @BeanParam PlanParameters parameters) {
+        return responder.of(
+                session.plans().shredTopic(topic, parameters.confirmation()),
+                planned -> PlanParameters.respond(
+                        planned, shredded -> Response.ok(ShreddedTopic.of(shredded.orElseThrow()))));
     }
 }

@@ -26,7 +26,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     @Test
     void messageIsExplainedAndCancelledByItsId() {
         publish(2);
-        assertThat(call(200, "PATCH " + group, "{'backoff': '5m'}")).contains("did not exist");
+        call(200, "PUT " + group, "{'backoff': '5m'}");
         String leased =
                 all("messageId", post("receive", "{'max': 1, 'wait': '10s'}")).get(0);
         String waiting = leased.replaceAll("0$", "1");
@@ -69,7 +69,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
     @Test
     void deadLettersAreExportedEditedAndRedriven() {
         publish(1200);
-        call(200, "PATCH " + group, "{'brakePercent': 100}");
+        call(200, "PUT " + group, "{'brakePercent': 100}");
         await().atMost(TIMEOUT).until(() -> {
             settle(post("receive", "{'max': 1000}"), "reject");
             return get(group).contains("'dead':1200");
@@ -193,7 +193,7 @@ class QueueRequestsTest extends RequestsThroughFollower {
             {"POST " + queue + "/discard", "{'messages': []}", "messages"},
             {"GET " + queue + "/explain", "", "offset"},
             {"GET " + queue + "/export?state=done", "", "state"},
-            {"PATCH " + group, "{'filter': 'a >'}", "filter"},
+            {"PATCH " + group, "{'ackMode': 'QUEUE', 'filter': 'a >'}", "filter"},
             {"PUT " + group, "{'maxAttempts': 0}", "maxAttempts"},
             {"POST " + topic + "/messages?delay=1s&deliverAt=2026-01-01T00:00:00Z", "", "delay"},
             {"POST " + topic + "/messages?ttl=0s", "", "ttl"}

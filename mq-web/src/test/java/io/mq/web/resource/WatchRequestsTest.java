@@ -71,7 +71,8 @@ class WatchRequestsTest extends RequestsThroughFollower {
 
         assertThat(all("endOffset", preview)).containsExactly("1", "5");
         assertThat(all("committedOffset", get(group))).containsExactly("1", "4");
-        assertThat(call(200, seek, "{'allTopics': true, 'to': 'earliest'}")).isEqualTo(preview);
+        String sought = call(200, seek, "{'allTopics': true, 'to': 'earliest'}");
+        assertThat(preview).contains(sought.substring(1, sought.length() - 1));
         assertThat(all("committedOffset", get(group))).containsExactly("0", "0");
     }
 
@@ -153,7 +154,7 @@ class WatchRequestsTest extends RequestsThroughFollower {
         assertThat(all("count", get(queue + "/reasons"))).containsExactly("1100", "3", "1100", "3");
         assertThat(all("payload", get(queue + "/messages?reason=&encoding=utf8")))
                 .containsExactly("m0", "m1", "m2");
-        assertThat(post("discard", "{'dryRun': true}")).isEqualTo("{'changed':1103}");
+        assertThat(post("discard", "{'dryRun': true}")).startsWith("{'changed':1103,");
         assertThat(post("discard", "{'cause': 'lease_expired'}")).isEqualTo("{'changed':0}");
         assertThat(call(400, "POST " + queue + "/discard", "{'expected': 3}")).contains("1103 match");
         assertThat(post("redrive", "{'reason': 'no such'}")).contains("'state':'none'");

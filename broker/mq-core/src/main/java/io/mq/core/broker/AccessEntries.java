@@ -8,6 +8,7 @@ import io.mq.core.command.access.DeleteAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Reads and changes users, tokens and access rules. These entries are stored in the catalog shard (shard 0), of which
@@ -18,6 +19,9 @@ import java.util.concurrent.CompletableFuture;
 public final class AccessEntries {
 
     private final Shard catalog;
+
+    /** Guarded by {@code this}. */
+    private CompletableFuture<?> lastUpdate = CompletableFuture.completedFuture(null);
 
     AccessEntries(Shard catalog) {
         this.catalog = catalog;
@@ -56,6 +60,19 @@ public final class AccessEntries {
                 .settings(group)
                 .filter(settings -> !settings.filter().isEmpty())
                 .isPresent();
+    }
+
+    /** Runs an update after this node's earlier ones have ended, so that it can build on their results. */
+    public <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> update) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<?> previous;
+        synchronized (this) {
+            previous = lastUpdate;
+            lastUpdate = ended;
+        }
+        CompletableFuture<T> result = previous.thenCompose(done -> update.get());
+        var unused = result.whenComplete((value, failure) -> ended.complete(null));
+        return result;
     }
 
     /** Stores an entry. The future's result is true if the entry is new. */

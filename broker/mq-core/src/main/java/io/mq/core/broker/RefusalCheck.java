@@ -147,6 +147,7 @@ public final class RefusalCheck {
                     COMMIT_FENCED,
                     LEASE_LOST,
                     REDRIVE_UNFINISHED,
+                    PLAN_CHANGED,
                     USER_EXISTS,
                     TOKEN_NOT_FOUND,
                     RULE_NOT_FOUND,

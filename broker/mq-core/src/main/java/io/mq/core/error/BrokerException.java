@@ -31,6 +31,9 @@ public final class BrokerException extends RuntimeException {
 
     private final boolean isConfirmed;
 
+    /** Null unless an API can report more than text. */
+    private final transient Object detail;
+
     private BrokerException(
             Reason reason, String message, Map<String, String> metadata, Duration retryAfter, Throwable cause) {
         super(message, cause, false, cause != null);
@@ -39,15 +42,17 @@ public final class BrokerException extends RuntimeException {
         this.retryAfter = retryAfter;
         this.recheck = null;
         this.isConfirmed = false;
+        this.detail = null;
     }
 
-    private BrokerException(BrokerException original, BooleanSupplier recheck, boolean isConfirmed) {
+    private BrokerException(BrokerException original, BooleanSupplier recheck, boolean isConfirmed, Object detail) {
         super(original.getMessage(), original.getCause(), false, original.getCause() != null);
         this.reason = original.reason;
         this.metadata = original.metadata;
         this.retryAfter = original.retryAfter;
         this.recheck = recheck;
         this.isConfirmed = isConfirmed;
+        this.detail = detail;
     }
 
     public static BrokerException of(Reason reason, String message) {
@@ -103,7 +108,16 @@ public final class BrokerException extends RuntimeException {
      * @param isOutdated tells, once the replica has caught up, whether the request deserves a retry; must not block
      */
     public BrokerException unless(BooleanSupplier isOutdated) {
-        return new BrokerException(this, isOutdated, false);
+        return new BrokerException(this, isOutdated, false, detail);
+    }
+
+    /** Returns a copy that carries an immutable object, such as the plan to confirm instead. */
+    public BrokerException withDetail(Object value) {
+        return new BrokerException(this, recheck, isConfirmed, value);
+    }
+
+    public <T> Optional<T> detail(Class<T> type) {
+        return Optional.ofNullable(detail).filter(type::isInstance).map(type::cast);
     }
 
     public Optional<BooleanSupplier> recheck() {
@@ -112,7 +126,7 @@ public final class BrokerException extends RuntimeException {
 
     /** Returns a copy for a refusal that was decided after a read barrier, and needs no other. */
     public BrokerException confirmed() {
-        return new BrokerException(this, null, true);
+        return new BrokerException(this, null, true, detail);
     }
 
     /** Runs a read that follows a read barrier, and marks its refusal as {@link #confirmed}. */

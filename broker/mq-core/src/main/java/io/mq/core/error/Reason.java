@@ -72,6 +72,8 @@ public enum Reason {
     SUBSCRIPTION_IN_USE(Kind.FAILED_PRECONDITION),
     /** The temporary destination or subscription belongs to another connection. */
     NOT_OWNER(Kind.FAILED_PRECONDITION),
+    /** A confirmed call would do more than the plan that it carries. */
+    PLAN_CHANGED(Kind.FAILED_PRECONDITION),
     INTERNAL(Kind.INTERNAL);
 
     private final Kind kind;

@@ -47,6 +47,10 @@ public final class GroupSettings {
             return Optional.ofNullable(GroupSetting.FILTER.cast(values.get(GroupSetting.FILTER.tag())));
         }
 
+        public boolean statesKind() {
+            return values.containsKey(GroupSetting.KIND.tag());
+        }
+
         /** Returns whether the change includes a setting that only queue groups have. */
         public boolean isForQueues() {
             return settingsIn(values).anyMatch(GroupSetting::isForQueues);

@@ -15,6 +15,7 @@ import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.broker.AccessEntries;
+import io.mq.core.broker.RefusalCheck;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -25,6 +26,9 @@ import io.mq.core.session.auth.ScramVerifiers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +69,7 @@ public final class AccessAdministration {
     private final Authorizer authorizer;
     private final AuditTrail trail;
     private final AccessEntries entries;
+    private final RefusalCheck replica;
     private final PasswordChecks passwords;
     private final ScramVerifiers scram;
     private final TokenLimit tokenLimit;
@@ -82,6 +87,7 @@ public final class AccessAdministration {
             Authorizer authorizer,
             AuditTrail trail,
             AccessEntries entries,
+            RefusalCheck replica,
             PasswordChecks passwords,
             ScramVerifiers scram,
             TokenLimit tokenLimit,
@@ -90,6 +96,7 @@ public final class AccessAdministration {
         this.authorizer = authorizer;
         this.trail = trail;
         this.entries = entries;
+        this.replica = replica;
         this.passwords = passwords;
         this.scram = scram;
         this.tokenLimit = tokenLimit;
@@ -188,6 +195,29 @@ public final class AccessAdministration {
                 .thenCombine(scram.create(password), (hash, verifier) -> User.change(name, hash, verifier, validRoles))
                 .thenCompose(entry -> change("alter", object, () -> entries.put(entry, Expected.SOMETHING)))
                 .thenApply(isNew -> requireUser(name));
+    }
+
+    /** Like {@link #alterUser(String, Optional, Optional)}, but leaves the roles that it does not name as they are. */
+    public CompletableFuture<User> alterUser(
+            String user, Optional<String> password, Set<String> addedRoles, Set<String> removedRoles) {
+        requireAdministrator();
+        Set<String> added = requireValidRoles(addedRoles);
+        Set<String> removed = requireValidRoles(removedRoles);
+        if (!Collections.disjoint(added, removed)) {
+            throw Bounds.invalid("removeRoles", "names a role that is also added; name each role only once");
+        }
+        return update(() -> {
+            Set<String> roles =
+                    new HashSet<>(requireUser(Subject.normalized(user)).roles());
+            roles.addAll(added);
+            roles.removeAll(removed);
+            return alterUser(user, password, Optional.of(roles));
+        });
+    }
+
+    /** Runs a change that is based on the current entries. */
+    private <T> CompletableFuture<T> update(Supplier<CompletableFuture<T>> change) {
+        return entries.inTurn(() -> replica.catchUp().thenCompose(upToDate -> change.get()));
     }
 
     private User requireUser(String name) {
@@ -307,6 +337,24 @@ public final class AccessAdministration {
                 "alter",
                 "quota of " + subject,
                 () -> entries.put(valid.toEntry(), Expected.ANYTHING).thenApply(isNew -> valid));
+    }
+
+    /** Sets and removes some limits of a quota, and keeps the others. Creates a missing quota. */
+    public CompletableFuture<Quota> alterQuota(Quota change, Set<QuotaLimit> removed) {
+        requireAdministrator();
+        Subject subject = requireValid(change.subject());
+        if (!Collections.disjoint(change.bounds().keySet(), removed)) {
+            throw Bounds.invalid("remove", "names a limit that is also set; name each limit only once");
+        }
+        return update(() -> {
+            Map<QuotaLimit, Long> bounds = new HashMap<>();
+            policy().quotas().stream()
+                    .filter(quota -> quota.subject().equals(subject))
+                    .forEach(quota -> bounds.putAll(quota.bounds()));
+            bounds.putAll(change.bounds());
+            bounds.keySet().removeAll(removed);
+            return setQuota(new Quota(subject, bounds));
+        });
     }
 
     public CompletableFuture<Void> deleteQuota(Subject subject) {

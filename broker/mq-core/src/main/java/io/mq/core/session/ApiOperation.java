@@ -160,7 +160,7 @@ public enum ApiOperation {
     ADD_ACCESS_RULE(adminRpc("AddAccessRule", BY_SESSION), rest(LOCAL, "POST access/rules")),
     DELETE_ACCESS_RULE(adminRpc("DeleteAccessRule", BY_SESSION), rest(LOCAL, "DELETE access/rules/{id}")),
     LIST_QUOTAS(adminRpc("ListQuotas", BY_SESSION), rest(LOCAL, "GET access/quotas")),
-    SET_QUOTA(adminRpc("SetQuota", BY_SESSION), rest(LOCAL, "PUT access/quotas")),
+    SET_QUOTA(adminRpc("SetQuota", BY_SESSION), rest(LOCAL, "PUT access/quotas", "PATCH access/quotas")),
     DELETE_QUOTA(adminRpc("DeleteQuota", BY_SESSION), rest(LOCAL, "DELETE access/quotas")),
     LIST_TOKENS(adminRpc("ListTokens", BY_SESSION), rest(LOCAL, "GET access/tokens")),
     CREATE_TOKEN(adminRpc("CreateToken", BY_SESSION), rest(LOCAL, "POST access/tokens")),

@@ -68,7 +68,7 @@ public final class QueueSession {
         authorizer.requireVisible(Kind.TOPIC, topic);
     }
 
-    private <T> CompletableFuture<T> audited(String action, String group, Supplier<CompletableFuture<T>> change) {
+    <T> CompletableFuture<T> audited(String action, String group, Supplier<CompletableFuture<T>> change) {
         return session.trail()
                 .change(
                         authorizer.caller().name(),
@@ -121,16 +121,18 @@ public final class QueueSession {
                                 () -> broker.groups().configurer().alter(group, change, topics, changeCheck)));
     }
 
-    /**
-     * Returns a warning if {@link #alterGroup} would create the group, although the request looks like a mere change.
-     * Show it only if that call succeeds, which proves that the caller may know the group.
-     */
-    public Optional<String> creationWarning(String group, boolean namesModeOrTopics) {
-        return namesModeOrTopics || broker.knowsGroup(group)
-                ? Optional.empty()
-                : Optional.of(
-                        "consumer group '%s' did not exist, so this change has created it; delete it if its name is misspelt"
-                                .formatted(group));
+    /** Like {@link #alterGroup}, but creates a group only if the request declares it by stating its kind or a topic. */
+    public CompletableFuture<GroupSettings> changeGroup(
+            String group, GroupSettings.Change change, List<String> topics) {
+        if (change.statesKind() || !topics.isEmpty()) {
+            return alterGroup(group, change, topics);
+        }
+        if (!authorizer.allows(Operation.SEEK, Kind.GROUP, group)) {
+            authorizer.require(Operation.CONSUME, Kind.GROUP, group);
+        }
+        return broker.groups()
+                .requireExisting(group, "create it by stating its ack mode or its topics")
+                .thenCompose(exists -> alterGroup(group, change, topics));
     }
 
     /** Pausing needs the permissions of a seek in all of the group's topics, because messages may expire meanwhile. */
@@ -298,9 +300,7 @@ public final class QueueSession {
     }
 
     public CompletableFuture<RedriveSelection.Result> redrive(String topic, String group, RedriveSelection selection) {
-        requireVisible(selection.filter(), topic);
-        requireSeekPermission(topic, group);
-        Triage triage = broker.queues().operations().triage(topic, group);
+        Triage triage = triage(topic, group, selection.filter());
         return selection.isDryRun()
                 ? triage.redrive(selection)
                 : audited("redrive", group, () -> triage.redrive(selection));
@@ -315,9 +315,7 @@ public final class QueueSession {
 
     /** Authorizes and calls {@link Triage#discard}. */
     public CompletableFuture<Integer> discard(String topic, String group, DiscardRequest request) {
-        requireVisible(request.filter(), topic);
-        requireSeekPermission(topic, group);
-        Triage triage = broker.queues().operations().triage(topic, group);
+        Triage triage = triage(topic, group, request.filter());
         return request.isDryRun() ? triage.discard(request) : audited("discard", group, () -> triage.discard(request));
     }
 
@@ -325,9 +323,11 @@ public final class QueueSession {
      * Filtering by content or reason needs {@code consume} on the topic. A reason may quote the message, so the number of
      * matches could reveal message content.
      */
-    private void requireVisible(FailureFilter filter, String topic) {
+    Triage triage(String topic, String group, FailureFilter filter) {
         if (filter.readsText()) {
             authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         }
+        requireSeekPermission(topic, group);
+        return broker.queues().operations().triage(topic, group);
     }
 }

@@ -49,7 +49,6 @@ import io.mq.core.session.auth.Identity;
 import io.mq.core.session.quota.Account;
 import io.mq.core.state.log.LogGap;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -57,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -226,6 +226,10 @@ public final class Session {
         return new QueueSession(this, broker);
     }
 
+    public PlanSession plans() {
+        return new PlanSession(this, broker);
+    }
+
     public PurgeSession purges() {
         return new PurgeSession(this, broker.queues().purges());
     }
@@ -320,11 +324,16 @@ public final class Session {
      * rotates the master key that all topics share.
      */
     public CompletableFuture<Shredded> shredTopic(String name) {
-        authorizer.require(Operation.DELETE, Kind.TOPIC, name);
+        requireMayShred(name);
         return alterCluster(
                 "shred",
                 Resource.topic(name).toString(),
                 () -> broker.shredder().shred(name));
+    }
+
+    void requireMayShred(String name) {
+        authorizer.require(Operation.DELETE, Kind.TOPIC, name);
+        authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
     }
 
     /** Returns the topics that are visible to the caller, sorted by name. */
@@ -639,24 +648,6 @@ public final class Session {
                 .thenApply(partitions -> new TopicSeekResult(broker.topics().describe(request.topic()), partitions));
     }
 
-    /**
-     * Seeks the group in all of its topics, except those hidden from the caller. The topics are processed one at a time
-     * in name order, after a dry run of all. If a seek still fails, the earlier seeks are not rolled back.
-     */
-    public CompletableFuture<List<TopicSeekResult>> seekAllTopics(String group, StartPosition to, boolean isDryRun) {
-        authorizer.require(Operation.SEEK, Kind.GROUP, group);
-        CompletableFuture<?> checked = isDryRun ? broker.caughtUp() : seekAllTopics(group, to, true);
-        return checked.thenCompose(upToDate -> {
-            List<TopicSeekResult> sought = new ArrayList<>();
-            CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-            for (String topic : visiblePartOf(group).topics()) {
-                SeekRequest request = new SeekRequest(group, topic, OptionalInt.empty(), to, isDryRun);
-                done = done.thenCompose(before -> seekTopic(request)).thenAccept(sought::add);
-            }
-            return done.thenApply(all -> sought);
-        });
-    }
-
     /** Returns the sorted names of the groups that are visible to the caller. */
     public List<String> groups() {
         return broker.groups().names().stream()
@@ -670,7 +661,7 @@ public final class Session {
         return visiblePartOf(group).withMembers(member -> sessions.clients().identify(group, member));
     }
 
-    private GroupDescription visiblePartOf(String group) {
+    GroupDescription visiblePartOf(String group) {
         return broker.groups().describe(group).restrictedTo(topic -> authorizer.sees(Kind.TOPIC, topic));
     }
 
@@ -687,6 +678,11 @@ public final class Session {
     /** Prunes the idle groups that have a prefix, and that the caller could also delete one by one. */
     public CompletableFuture<List<IdleGroup>> pruneGroups(
             String prefix, Duration idle, boolean isForced, boolean isDryRun) {
+        return pruneGroups(prefix, group -> true, idle, isForced, isDryRun);
+    }
+
+    CompletableFuture<List<IdleGroup>> pruneGroups(
+            String prefix, Predicate<String> isSelected, Duration idle, boolean isForced, boolean isDryRun) {
         if (!authorizer.operations(Kind.GROUP, Optional.empty()).contains(Operation.DELETE)) {
             throw authorizer.refused(Operation.DELETE, Resource.group("*"), "delete any group");
         }
@@ -696,7 +692,9 @@ public final class Session {
         PruneRequest request = new PruneRequest(List.of(), idle, isForced, isDryRun);
         Supplier<CompletableFuture<List<IdleGroup>>> prune = () -> broker.idleGroups()
                 .select(
-                        group -> group.startsWith(prefix) && authorizer.allows(Operation.DELETE, Kind.GROUP, group),
+                        group -> group.startsWith(prefix)
+                                && isSelected.test(group)
+                                && authorizer.allows(Operation.DELETE, Kind.GROUP, group),
                         topic -> authorizer.sees(Kind.TOPIC, topic))
                 .thenCompose(groups -> broker.idleGroups().prune(request.withGroups(groups)));
         return isDryRun
@@ -709,13 +707,12 @@ public final class Session {
     }
 
     <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {
+        return whenGroupDeletable(group, () -> change(Operation.DELETE, Resource.group(group), deletion));
+    }
+
+    <T> CompletableFuture<T> whenGroupDeletable(String group, Supplier<CompletableFuture<T>> action) {
         authorizer.require(Operation.DELETE, Kind.GROUP, group);
-        return groupAccess()
-                .whenTopicsVisible(
-                        Operation.DELETE,
-                        "delete",
-                        group,
-                        () -> change(Operation.DELETE, Resource.group(group), deletion));
+        return groupAccess().whenTopicsVisible(Operation.DELETE, "delete", group, action);
     }
 
     /**

@@ -22,6 +22,7 @@ import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
+import io.mq.core.plan.Confirmation;
 import io.mq.core.queue.lease.WorkRequest;
 import io.mq.core.state.StateTables;
 import io.mq.core.state.group.IdleTimes;
@@ -180,7 +181,8 @@ class RefusedCallsTest extends SessionFixture {
                 refused(
                         "seek in all topics",
                         Reason.OFFSET_OUT_OF_RANGE,
-                        () -> kim.seekAllTopics("log", new StartPosition.AtOffset(1), false)),
+                        () -> kim.plans()
+                                .seekAllTopics("log", new StartPosition.AtOffset(1), false, Confirmation.NONE)),
                 refused("conversion", Reason.WRONG_ACK_MODE, () -> alter("log", QUEUE, "wide")),
                 withRoom(
                         SOME_ROOM,

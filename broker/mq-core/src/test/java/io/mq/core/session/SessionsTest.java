@@ -29,6 +29,7 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.overview.Sample;
+import io.mq.core.plan.Confirmation;
 import io.mq.core.queue.admin.DiscardRequest;
 import io.mq.core.queue.admin.FailureFilter;
 import io.mq.core.queue.admin.MessagePlace;
@@ -666,7 +667,11 @@ class SessionsTest {
         assertThat(alice.watch().sample().join().groups().toString())
                 .contains("orders")
                 .doesNotContain("other");
-        assertThat(alice.seekAllTopics("g", StartPosition.LATEST, false).join()).hasSize(1);
+        assertThat(alice.plans()
+                        .seekAllTopics("g", StartPosition.LATEST, false, Confirmation.NONE)
+                        .join()
+                        .result())
+                .hasSize(1);
         assertThat(fixture.broker().groups().offsets("g", "other").get(0).committed())
                 .hasValue(0);
     }

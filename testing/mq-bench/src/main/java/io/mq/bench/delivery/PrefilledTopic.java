@@ -97,7 +97,7 @@ public final class PrefilledTopic {
         try (MqClient client = clients.apply(number)) {
             if (!selection.equals(Selection.ALL)) {
                 client.admin()
-                        .alterGroup(group, GroupSettings.NONE.withFilter(selection.filter()))
+                        .alterGroup(group, GroupSettings.LOG.withFilter(selection.filter()))
                         .join();
             }
             read(client, group, stored / selection.oneIn);

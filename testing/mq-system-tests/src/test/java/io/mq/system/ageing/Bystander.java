@@ -143,7 +143,7 @@ final class Bystander implements Closeable {
         AgeingNode.get(client.admin()
                 .alterGroup(
                         TOPIC,
-                        GroupSettings.NONE
+                        GroupSettings.QUEUE
                                 .withMaxAttempts(random.nextInt(5, 10))
                                 .withLease(Duration.ofMinutes(random.nextInt(5, 10)))));
     }

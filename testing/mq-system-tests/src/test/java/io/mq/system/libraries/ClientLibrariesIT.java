@@ -449,8 +449,8 @@ class ClientLibrariesIT {
 
             client.run("createGroup", trial.name, trial.name);
             client.run("alterGroup", trial.name, Map.of("rateLimit", 1));
-            client.run("alterGroup", trial.name + "x", Map.of("rateLimit", 1));
-            assertThat(client.describe()).containsOnlyOnce("did not exist").contains(trial.name + "x");
+            assertThat(client.call("alterGroup", trial.name + "x", Map.of("rateLimit", 1)))
+                    .isEqualTo("NotFoundError GROUP_NOT_FOUND");
         });
     }
 

@@ -10,6 +10,7 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscriptions;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.filter.Ambiguities;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.GroupPause;
@@ -56,6 +57,10 @@ public final class GroupConfigurer {
         this.subscriptions = subscriptions;
         this.starter = starter;
         this.clock = clock;
+    }
+
+    GroupStarter starter() {
+        return starter;
     }
 
     /**
@@ -157,6 +162,9 @@ public final class GroupConfigurer {
             String group, GroupSettings.Change change, List<Topic> topics, Runnable changeCheck, boolean isDryRun) {
         return configure(group, isDryRun, (before, exists) -> {
             GroupSettings after = (change.isForQueues() && !exists ? before.asQueue() : before).with(change);
+            if (!after.filter().equals(before.filter())) {
+                Ambiguities.requireNone(after.filter());
+            }
             if (exists && !after.equals(before)) {
                 changeCheck.run();
             }

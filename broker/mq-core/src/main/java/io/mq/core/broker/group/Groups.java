@@ -1,6 +1,7 @@
 package io.mq.core.broker.group;
 
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
+import io.mq.core.broker.plan.Planner;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
@@ -56,6 +57,7 @@ public final class Groups {
     private final InstantSource clock;
     private final GroupSequencer sequencer;
     private final Seeker seeker;
+    private final Planner planner;
     private final Queues queues;
     private final GroupConfigurer configurer;
     private final GroupLimiter limiter;
@@ -83,7 +85,8 @@ public final class Groups {
         this.limits = limits;
         this.clock = clock;
         this.sequencer = sequencer;
-        this.seeker = new Seeker(shards, delivery, clock, sequencer);
+        this.seeker = new Seeker(shards, delivery, clock, sequencer, configurer.starter());
+        this.planner = new Planner(shards, delivery);
         this.queues = queues;
         this.configurer = configurer;
         this.limiter = limiter;
@@ -94,6 +97,35 @@ public final class Groups {
 
     public KafkaGroups kafka() {
         return kafka;
+    }
+
+    public Planner planner() {
+        return planner;
+    }
+
+    /**
+     * Completes if the group exists, and otherwise fails with {@link Reason#GROUP_NOT_FOUND}.
+     *
+     * @param remedy how the request could create the group
+     */
+    public CompletableFuture<Void> requireExisting(String group, String remedy) {
+        requireValidName(group);
+        if (exists(group)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return shards.caughtUp().thenRun(() -> {
+            if (!exists(group)) {
+                kafka.members().requireNone(group, "change the group");
+                throw BrokerException.of(
+                        Reason.GROUP_NOT_FOUND,
+                        "consumer group '%s' does not exist; check its name, or %s".formatted(group, remedy),
+                        Map.of("consumer_group", group));
+            }
+        });
+    }
+
+    private boolean exists(String group) {
+        return state.hasGroup(group) || subscriptions.hasMembers(group);
     }
 
     public GroupConfigurer configurer() {
@@ -344,7 +376,7 @@ public final class Groups {
      */
     public List<GroupPartition> offsets(String group, String topicName) {
         Topic topic = state.requireTopic(topicName);
-        if (!state.hasGroup(group) && !subscriptions.hasMembers(group)) {
+        if (!exists(group)) {
             throw notFound(group);
         }
         List<GroupPartition> partitions = new ArrayList<>();
@@ -385,7 +417,8 @@ public final class Groups {
                 Map.of("consumer_group", group));
     }
 
-    private void requireDeletable(String group) {
+    /** Throws if {@link #delete} would. */
+    public void requireDeletable(String group) {
         if (subscriptions.hasMembers(group)
                 || !queues.dispatchers().members(group).isEmpty()) {
             throw hasMembers(group);

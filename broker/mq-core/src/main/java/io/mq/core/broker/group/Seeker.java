@@ -1,17 +1,23 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.backlog.Backlog;
 import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.shard.DryRun;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.SeekCommand;
+import io.mq.core.command.group.SeekCommand.Mode;
 import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.command.group.SeekCommand.Target;
+import io.mq.core.command.group.SeekEffect;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.StateView;
 import io.mq.core.state.group.GroupOffset;
@@ -45,13 +51,20 @@ final class Seeker {
     private final DeliveryContext context;
     private final InstantSource clock;
     private final GroupSequencer sequencer;
+    private final GroupStarter starter;
 
-    Seeker(Shards shards, DeliveryContext context, InstantSource clock, GroupSequencer sequencer) {
+    Seeker(
+            Shards shards,
+            DeliveryContext context,
+            InstantSource clock,
+            GroupSequencer sequencer,
+            GroupStarter starter) {
         this.shards = shards;
         this.state = shards.state();
         this.context = context;
         this.clock = clock;
         this.sequencer = sequencer;
+        this.starter = starter;
     }
 
     CompletableFuture<List<Sought>> seek(SeekRequest request) {
@@ -65,10 +78,58 @@ final class Seeker {
         List<PartitionId> partitions = partitions(topic, request.partition());
         requireSinglePartitionForOffset(request, partitions.size());
         return shards.caughtUp()
-                .thenCompose(done -> resolve(topic, partitions, request.to()))
-                .thenCompose(targets -> request.isDryRun()
-                        ? CompletableFuture.completedFuture(preview(request.group(), targets))
-                        : submit(request.group(), topic, targets));
+                .thenCompose(done -> request.planned()
+                        .map(planned -> CompletableFuture.completedFuture(targetsOf(topic, planned)))
+                        .orElseGet(() -> resolve(topic, partitions, request.to())))
+                .thenCompose(targets -> seek(request, topic, targets));
+    }
+
+    private static List<Target> targetsOf(Topic topic, List<Sought> planned) {
+        return planned.stream()
+                .map(sought -> new Target(topic.partition(sought.partition()), sought.offset()))
+                .toList();
+    }
+
+    private CompletableFuture<List<Sought>> seek(SeekRequest request, Topic topic, List<Target> targets) {
+        String group = request.group();
+        Mode wanted = state.settings(group).isQueue()
+                ? Mode.ofQueue(request.to().equals(StartPosition.LATEST), request.skipsUnsettled())
+                : Mode.MOVE;
+        boolean readsTopic = state.topicsOf(group).stream().anyMatch(read -> read.id() == topic.id());
+        List<Sought> preview = targets.stream()
+                .map(target -> new Sought(
+                        target.partition().partition(),
+                        committed(group, target.partition()),
+                        target.offset(),
+                        wanted == Mode.MOVE || !readsTopic ? SeekEffect.NONE : effect(group, topic, target, wanted)))
+                .toList();
+        Mode mode = supported(wanted, preview);
+        if (request.isDryRun()) {
+            return CompletableFuture.completedFuture(preview);
+        }
+        // The jobs in a partition without an offset would otherwise be passed uncounted.
+        return mode != Mode.MOVE && readsTopic && !state.hasOffsetsInAllPartitions(group, topic)
+                ? starter.startAddedPartitions(group, topic).thenCompose(done -> submit(group, topic, targets, mode))
+                : submit(group, topic, targets, mode);
+    }
+
+    private SeekEffect effect(String group, Topic topic, Target target, Mode mode) {
+        PartitionId id = target.partition();
+        return state.backlog(group, topic, id.partition())
+                .orElseGet(() -> Backlog.beginning(
+                        new QueueId(group, id), state.requireLog(topic, id).start()))
+                .previewSeek(target.offset(), mode);
+    }
+
+    /** Until an upgrade has finished, only the older command is available. It must not drop what the new one keeps. */
+    private Mode supported(Mode wanted, List<Sought> preview) {
+        if (wanted == Mode.MOVE || shards.haveLevel(FeatureLevels.RELEASE_0_7)) {
+            return wanted;
+        }
+        if (preview.stream().allMatch(sought -> sought.effect().isSameAsMove())) {
+            return Mode.MOVE;
+        }
+        throw JournalErrors.tooNew(FeatureLevels.RELEASE_0_7);
     }
 
     private static List<PartitionId> partitions(Topic topic, OptionalInt wanted) {
@@ -117,13 +178,6 @@ final class Seeker {
         }
     }
 
-    private List<Sought> preview(String group, List<Target> targets) {
-        return targets.stream()
-                .map(target -> new Sought(
-                        target.partition().partition(), committed(group, target.partition()), target.offset()))
-                .toList();
-    }
-
     private OptionalLong committed(String group, PartitionId partition) {
         return state.offset(group, partition)
                 .map(GroupOffset::offset)
@@ -131,7 +185,7 @@ final class Seeker {
                 .orElse(OptionalLong.empty());
     }
 
-    private CompletableFuture<List<Sought>> submit(String group, Topic topic, List<Target> targets) {
+    private CompletableFuture<List<Sought>> submit(String group, Topic topic, List<Target> targets, Mode mode) {
         Instant now = Instant.ofEpochMilli(clock.millis());
         Map<Shard, List<Target>> byShard = targets.stream()
                 .collect(Collectors.groupingBy(
@@ -139,12 +193,13 @@ final class Seeker {
         if (byShard.size() > 1) {
             DryRun.check(
                     shards,
-                    run -> byShard.forEach((shard, some) -> run.submit(shard, new SeekCommand(group, now, some))));
+                    run -> byShard.forEach(
+                            (shard, some) -> run.submit(shard, new SeekCommand(group, now, some, mode))));
         }
         return sequencer.change(
                 group,
                 () -> byShard.entrySet().stream()
-                        .map(each -> each.getKey().journal().submit(new SeekCommand(group, now, each.getValue())))
+                        .map(each -> each.getKey().journal().submit(new SeekCommand(group, now, each.getValue(), mode)))
                         .reduce((one, other) -> one.thenCombine(other, Seeker::joined))
                         .orElseThrow());
     }

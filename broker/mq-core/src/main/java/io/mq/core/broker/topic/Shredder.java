@@ -49,16 +49,20 @@ public final class Shredder {
      * the call fails with {@link Reason#MASTER_KEY_MISSING} and deletes nothing.
      */
     public CompletableFuture<Shredded> shred(String name) {
-        return shards.caughtUp()
-                .thenCompose(done -> {
-                    Topic topic = shards.state().requireTopic("name", name);
-                    requireSpareKey();
-                    requireNoPlainObjects(topic);
-                    return topics.delete(name);
-                })
+        return validate(name)
+                .thenCompose(valid -> topics.delete(name))
                 .thenCompose(deleted -> changeMasterKey(name))
                 .thenCompose(masterKeyId ->
                         awaitRotation(POLLS_MAX).thenApply(isComplete -> result(name, masterKeyId, isComplete)));
+    }
+
+    /** Fails as {@link #shred} would, but changes nothing. */
+    public CompletableFuture<Void> validate(String name) {
+        return shards.caughtUp().thenRun(() -> {
+            Topic topic = shards.state().requireTopic("name", name);
+            requireSpareKey();
+            requireNoPlainObjects(topic);
+        });
     }
 
     /** Objects are never rewritten, so those uploaded before encryption stay readable without any key. */

@@ -153,6 +153,7 @@ final class CatalogOperations {
                 .setTopic(topic.name())
                 .setConsumerGroup(group)
                 .setTo(StartPosition.newBuilder().setLatest(true))
+                .setCreate(true)
                 .build();
         topic.owner().send(api -> api.grpc().seek(seek));
         Map<Integer, Integer> lastPartition = Map.of(topic.partitions() - 1, "".hashCode());

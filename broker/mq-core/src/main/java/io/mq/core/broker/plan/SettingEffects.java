@@ -1,0 +1,166 @@
+package io.mq.core.broker.plan;
+
+import io.mq.core.backlog.Loss;
+import io.mq.core.config.DurationText;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.plan.Effect;
+import io.mq.core.plan.Effect.Kind;
+import io.mq.core.state.StateView;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.storage.Retention;
+import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Predicts what a change of a topic's settings deletes or expires, partition by partition. Not thread-safe. */
+final class SettingEffects {
+
+    private final StateView state;
+    private final Topic topic;
+    private final TopicConfig before;
+    private final TopicConfig after;
+    private final Instant now;
+    private final List<String> groups;
+    private final GroupLosses losses;
+
+    private int partitionsDone;
+    private long stored;
+    private long deleted;
+
+    /** Both configurations must be the effective ones, which have a value for each rule. */
+    SettingEffects(StateView state, Topic topic, TopicConfig before, TopicConfig after, Instant now) {
+        this.state = state;
+        this.topic = topic;
+        this.before = before;
+        this.after = after;
+        this.now = now;
+        this.groups = Planner.readersOf(state, topic);
+        this.losses = new GroupLosses(state);
+    }
+
+    int partitionsDone() {
+        return partitionsDone;
+    }
+
+    /** Continues after the finished partitions, because a lookup by time may have to wait for a download. */
+    List<Effect> compute(Predicate<String> isGroupVisible) throws IOException {
+        List<Effect> effects = new ArrayList<>(stricterRules());
+        if (effects.isEmpty()) {
+            return List.of();
+        }
+        for (; partitionsDone < topic.partitions(); partitionsDone++) {
+            add(topic.partition(partitionsDone));
+        }
+        effects.add(Effect.of(
+                Kind.MESSAGES, deleted, "message", before.isCompacted() ? "Deletes up to {} now." : "Deletes {} now."));
+        effects.addAll(losses.effects(isGroupVisible, before.isCompacted()));
+        return stored == 0 ? List.of() : effects;
+    }
+
+    private List<Effect> stricterRules() {
+        List<String> rules = new ArrayList<>();
+        boolean startsDeleting = !deletesOld(before) && deletesOld(after);
+        Duration retention = after.retention().orElseThrow();
+        if (deletesOld(after)
+                && retention.compareTo(
+                                startsDeleting
+                                        ? TopicConfig.FOREVER
+                                        : before.retention().orElseThrow())
+                        < 0) {
+            rules.add("Messages are deleted once they are older than %s.".formatted(DurationText.format(retention)));
+        }
+        long bytes = after.retentionBytes().orElseThrow();
+        if (deletesOld(after)
+                && bytes
+                        < (startsDeleting
+                                ? TopicConfig.UNLIMITED
+                                : before.retentionBytes().orElseThrow())) {
+            rules.add("The oldest messages are deleted once a partition has more than %s."
+                    .formatted(Effect.counted(bytes, "byte")));
+        }
+        if (isOn(before, TopicSetting.KEEP_UNSETTLED) && !isOn(after, TopicSetting.KEEP_UNSETTLED)) {
+            rules.add("Messages are no longer kept until the queue groups have settled them.");
+        }
+        if (!isOn(before, TopicSetting.DELETE_SETTLED) && isOn(after, TopicSetting.DELETE_SETTLED)) {
+            rules.add("Messages are deleted once all groups are done with them, and cannot be replayed.");
+        }
+        if (lowersTtl()) {
+            rules.add("Messages are no longer delivered once they are older than %s."
+                    .formatted(DurationText.format(ttl(after))));
+        }
+        if (after.isCompacted() && !before.isCompacted()) {
+            rules.add("Compaction deletes every message for whose key a later one exists.");
+        }
+        return rules.stream().map(rule -> new Effect(Kind.SETTING, 1, rule)).toList();
+    }
+
+    private static boolean deletesOld(TopicConfig config) {
+        return config.cleanupPolicy() != CleanupPolicy.COMPACT;
+    }
+
+    private static boolean isOn(TopicConfig config, TopicSetting<Boolean> flag) {
+        return config.get(flag).orElse(false);
+    }
+
+    private static Duration ttl(TopicConfig config) {
+        return config.get(TopicSetting.TTL).filter(ttl -> !ttl.isZero()).orElse(TopicConfig.FOREVER);
+    }
+
+    private boolean lowersTtl() {
+        return ttl(after).compareTo(ttl(before)) < 0;
+    }
+
+    private void add(PartitionId id) throws IOException {
+        SegmentLog log = state.requireLog(topic, id);
+        long start = Math.max(startByRetention(id, log), startBySettlement(id, log));
+        long firstAlive = lowersTtl() ? new StartPosition.AtTime(now.minus(ttl(after))).resolve(log) : 0;
+        stored += log.end() - log.start();
+        deleted += Math.max(0, start - log.start());
+        for (String group : groups) {
+            // Retention spares the jobs that a queue has started. Their records are copied to a side log.
+            Loss byRetention = Planner.lossBefore(state, group, topic, id, start);
+            long unstarted = byRetention.unread() - byRetention.leased() - byRetention.delayed() - byRetention.parked();
+            Loss byTtl = Planner.lossBefore(state, group, topic, id, firstAlive);
+            losses.add(group, byTtl.unread() > unstarted ? byTtl : Loss.ofUnread(0, unstarted));
+        }
+        Planner.addDeadLetters(state, topic, id, start, losses);
+    }
+
+    private long startByRetention(PartitionId id, SegmentLog log) throws IOException {
+        if (!deletesOld(after)) {
+            return 0;
+        }
+        long start = Retention.newStart(
+                log, after.retention().orElseThrow(), after.retentionBytes().orElseThrow(), now);
+        return isOn(after, TopicSetting.KEEP_UNSETTLED) ? Math.min(start, lowestOffset(queueGroups(), id, 0)) : start;
+    }
+
+    private long startBySettlement(PartitionId id, SegmentLog log) {
+        boolean awaitsQueue = isOn(after, TopicSetting.KEEP_UNSETTLED)
+                && queueGroups().findAny().isEmpty();
+        return isOn(after, TopicSetting.DELETE_SETTLED) && !awaitsQueue
+                ? lowestOffset(groups.stream(), id, log.end())
+                : 0;
+    }
+
+    private Stream<String> queueGroups() {
+        return groups.stream().filter(group -> state.settings(group).isQueue());
+    }
+
+    private long lowestOffset(Stream<String> readers, PartitionId id, long withoutReaders) {
+        return readers.mapToLong(group ->
+                        state.offset(group, id).map(GroupOffset::offset).orElse(0L))
+                .min()
+                .orElse(withoutReaders);
+    }
+}

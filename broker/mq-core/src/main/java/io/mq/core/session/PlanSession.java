@@ -1,0 +1,331 @@
+package io.mq.core.session;
+
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.broker.Broker;
+import io.mq.core.broker.group.IdleGroup;
+import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.broker.group.TopicSeekResult;
+import io.mq.core.broker.plan.FailureChoice;
+import io.mq.core.broker.plan.Planner;
+import io.mq.core.broker.topic.Shredded;
+import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.delivery.StartPosition;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.plan.Confirmation;
+import io.mq.core.plan.Effect;
+import io.mq.core.plan.Plan;
+import io.mq.core.plan.Planned;
+import io.mq.core.queue.admin.DiscardRequest;
+import io.mq.core.queue.admin.RedriveSelection;
+import io.mq.core.queue.admin.Triage;
+import io.mq.core.queue.admin.Triage.Match;
+import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.queue.maintenance.Purged;
+import io.mq.core.state.log.LogGap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The part of a {@link Session} that runs destructive actions under a {@link Confirmation}. A dry run needs the
+ * permissions of its action, and fails where the action would be refused. A confirmed call computes the plan again, and
+ * fails with {@code PLAN_CHANGED} if that exceeds the confirmed one.
+ */
+public final class PlanSession {
+
+    private final Session session;
+    private final Broker broker;
+    private final Authorizer authorizer;
+    private final Planner planner;
+
+    PlanSession(Session session, Broker broker) {
+        this.session = session;
+        this.broker = broker;
+        this.authorizer = session.authorizer();
+        this.planner = broker.groups().planner();
+    }
+
+    /** @param action gets the result of the dry run, unless the call has no plan */
+    private static <T> CompletableFuture<Planned<T>> run(
+            Confirmation confirmation,
+            Supplier<CompletableFuture<Planned<T>>> dryRun,
+            Function<Optional<T>, CompletableFuture<T>> action) {
+        if (confirmation.isDryRun()) {
+            return dryRun.get();
+        }
+        if (confirmation.plan().isEmpty()) {
+            return action.apply(Optional.empty()).thenApply(Planned::done);
+        }
+        return dryRun.get()
+                .thenCompose(current -> {
+                    confirmation.require(current.plan().orElseThrow());
+                    return action.apply(Optional.of(current.result()));
+                })
+                .thenApply(Planned::done);
+    }
+
+    private boolean seesGroup(String group) {
+        return authorizer.sees(Kind.GROUP, group);
+    }
+
+    public CompletableFuture<Planned<Topic>> deleteTopic(String name, Confirmation confirmation) {
+        authorizer.require(Operation.DELETE, Kind.TOPIC, name);
+        return run(
+                confirmation,
+                () -> broker.caughtUp().thenCompose(done -> planDeletion("delete", name, List.of())),
+                planned -> session.deleteTopic(name));
+    }
+
+    /** The result of a dry run is empty. */
+    public CompletableFuture<Planned<Optional<Shredded>>> shredTopic(String name, Confirmation confirmation) {
+        session.requireMayShred(name);
+        Effect rotation = new Effect(
+                Effect.Kind.SETTING,
+                1,
+                "Switches to the spare master key. Once you destroy the older keys, no backup of the topic can be read.");
+        return run(
+                confirmation,
+                () -> broker.shredder()
+                        .validate(name)
+                        .thenCompose(valid -> planDeletion("shred", name, List.of(rotation)))
+                        .thenApply(deletion -> new Planned<>(Optional.<Shredded>empty(), deletion.plan())),
+                planned -> session.shredTopic(name).thenApply(Optional::of));
+    }
+
+    private CompletableFuture<Planned<Topic>> planDeletion(String action, String name, List<Effect> further) {
+        TopicDescription description = broker.topics().describe(name);
+        Topic topic = description.topic();
+        return planner.ofDeletion(description, this::seesGroup).thenApply(effects -> {
+            List<Effect> all = new ArrayList<>(effects);
+            all.addAll(further);
+            return Planned.of(topic, Plan.of(Stream.of(action, topic.id(), name), all, ""));
+        });
+    }
+
+    /** The result of a dry run is the unchanged topic. */
+    public CompletableFuture<Planned<Topic>> alterTopic(
+            String name, int partitions, TopicConfig change, Confirmation confirmation) {
+        session.requireMayAlter(name, change);
+        return run(
+                confirmation,
+                () -> broker.caughtUp().thenCompose(done -> {
+                    Topic topic = broker.topics().validateChange(name, partitions, change);
+                    Stream<?> subject = Stream.of("alter", topic.id(), partitions, change);
+                    return planner.ofChange(broker.topics().describe(topic), change, this::seesGroup)
+                            .thenApply(effects -> Planned.of(topic, Plan.of(subject, effects, "")));
+                }),
+                planned -> session.alterTopic(name, partitions, change));
+    }
+
+    public CompletableFuture<Planned<Boolean>> deleteGroup(String group, Confirmation confirmation) {
+        Supplier<CompletableFuture<List<Effect>>> effects =
+                () -> broker.caughtUp().thenCompose(done -> {
+                    broker.groups().requireDeletable(group);
+                    return planner.ofGroupDeletion(group);
+                });
+        return run(
+                confirmation,
+                () -> session.whenGroupDeletable(group, effects)
+                        .thenApply(found -> Planned.of(true, Plan.of(Stream.of("delete group", group), found, ""))),
+                planned -> session.deleteGroup(group));
+    }
+
+    /**
+     * Seeks a group in one topic.
+     *
+     * @param createsGroup whether a missing group is created instead of refused
+     */
+    public CompletableFuture<Planned<List<TopicSeekResult>>> seek(
+            SeekRequest request, boolean createsGroup, Optional<String> plan) {
+        String group = request.group();
+        authorizer.require(Operation.SEEK, Kind.GROUP, group);
+        authorizer.requireVisible(Kind.TOPIC, request.topic());
+        Confirmation confirmation = new Confirmation(request.isDryRun(), plan);
+        return createsGroup
+                ? seek(group, List.of(request), confirmation)
+                : broker.groups()
+                        .requireExisting(group, "set 'create' to start a new group at this position")
+                        .thenCompose(exists -> seek(group, List.of(request), confirmation));
+    }
+
+    /**
+     * Seeks the group in all of its topics, except those hidden from the caller. The topics are processed one at a time
+     * in name order, after a dry run of all. If a seek still fails, the earlier seeks are not rolled back.
+     */
+    public CompletableFuture<Planned<List<TopicSeekResult>>> seekAllTopics(
+            String group, StartPosition to, boolean skipsUnsettled, Confirmation confirmation) {
+        authorizer.require(Operation.SEEK, Kind.GROUP, group);
+        return broker.caughtUp()
+                .thenCompose(done -> seek(
+                        group,
+                        session.visiblePartOf(group).topics().stream()
+                                .map(topic ->
+                                        new SeekRequest(group, topic, OptionalInt.empty(), to, false, skipsUnsettled))
+                                .toList(),
+                        confirmation));
+    }
+
+    private CompletableFuture<Planned<List<TopicSeekResult>>> seek(
+            String group, List<SeekRequest> requests, Confirmation confirmation) {
+        if (confirmation.equals(Confirmation.NONE) && requests.size() == 1) {
+            return seekInTurn(requests).thenApply(Planned::done);
+        }
+        List<SeekRequest> dryRuns = requests.stream().map(SeekRequest::asDryRun).toList();
+        return seekInTurn(dryRuns).thenCompose(results -> {
+            Plan plan = Plan.of(
+                    Stream.concat(
+                            dryRuns.stream(),
+                            results.stream().map(each -> each.topic().topic().id())),
+                    planner.ofSeek(
+                            group,
+                            results.stream()
+                                    .collect(Collectors.toMap(
+                                            each -> each.topic().topic(), TopicSeekResult::partitions))),
+                    "");
+            if (confirmation.isDryRun()) {
+                return CompletableFuture.completedFuture(Planned.of(results, plan));
+            }
+            confirmation.require(plan);
+            return seekInTurn(IntStream.range(0, requests.size())
+                            .mapToObj(i -> confirmation.plan().isPresent()
+                                    ? requests.get(i).asPlanned(results.get(i).partitions())
+                                    : requests.get(i))
+                            .toList())
+                    .thenApply(Planned::done);
+        });
+    }
+
+    private CompletableFuture<List<TopicSeekResult>> seekInTurn(List<SeekRequest> requests) {
+        List<TopicSeekResult> results = new ArrayList<>();
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (SeekRequest request : requests) {
+            done = done.thenCompose(before -> session.seekTopic(request)).thenAccept(results::add);
+        }
+        return done.thenApply(all -> results);
+    }
+
+    public CompletableFuture<Planned<Integer>> discard(
+            String topic, String group, DiscardRequest request, Optional<String> plan) {
+        Triage triage = session.queues().triage(topic, group, request.filter());
+        return triage(
+                FailureChoice.toDiscard(topic, group),
+                new Confirmation(request.isDryRun(), plan),
+                () -> triage.select(request),
+                matches -> triage.discard(request, matches));
+    }
+
+    public CompletableFuture<Planned<RedriveSelection.Result>> redrive(
+            String topic, String group, RedriveSelection selection, Optional<String> plan) {
+        Triage triage = session.queues().triage(topic, group, selection.filter());
+        return triage(
+                FailureChoice.toRedrive(topic, group),
+                new Confirmation(selection.isDryRun(), plan),
+                () -> triage.select(selection),
+                matches -> triage.redrive(selection, matches));
+    }
+
+    /** @param action only counts the messages in a dry run */
+    private <T> CompletableFuture<Planned<T>> triage(
+            FailureChoice choice,
+            Confirmation confirmation,
+            Supplier<CompletableFuture<List<Match>>> select,
+            Function<List<Match>, CompletableFuture<T>> action) {
+        if (confirmation.isDryRun()) {
+            return select.get()
+                    .thenCompose(matches ->
+                            action.apply(matches).thenApply(result -> Planned.of(result, choice.plan(matches))));
+        }
+        return session.queues()
+                .audited(
+                        choice.action(),
+                        choice.group(),
+                        () -> select.get()
+                                .thenCompose(matches -> action.apply(choice.confirmed(matches, confirmation))))
+                .thenApply(Planned::done);
+    }
+
+    /** Calls {@link PurgeSession#topic}. The result always has a plan. */
+    public CompletableFuture<Planned<Purged>> purgeTopic(
+            String topic, OptionalInt partition, StartPosition before, Confirmation confirmation) {
+        return purge(true, topic, confirmation, options -> session.purges().topic(topic, partition, before, options));
+    }
+
+    /** Calls {@link PurgeSession#group}. The result always has a plan. */
+    public CompletableFuture<Planned<Purged>> purgeGroup(
+            String group, Optional<String> topic, Confirmation confirmation) {
+        return purge(false, group, confirmation, options -> session.purges().group(group, topic, options));
+    }
+
+    private CompletableFuture<Planned<Purged>> purge(
+            boolean isOfTopic,
+            String name,
+            Confirmation confirmation,
+            Function<PurgeOptions, CompletableFuture<Purged>> purge) {
+        Optional<String> bound = confirmation.bound();
+        Function<Purged, Planned<Purged>> withPlan = purged -> Planned.of(
+                purged,
+                Plan.of(Stream.of("purge", isOfTopic, name), planner.ofPurge(purged, isOfTopic), purged.plan()));
+        return run(
+                        confirmation,
+                        () -> purge.apply(new PurgeOptions(true, bound)).thenApply(withPlan),
+                        planned -> purge.apply(new PurgeOptions(false, planned.map(Purged::plan))))
+                .thenApply(planned -> planned.plan().isPresent() ? planned : withPlan.apply(planned.result()));
+    }
+
+    public CompletableFuture<Planned<List<IdleGroup>>> pruneGroups(
+            String prefix, Duration idle, boolean isForced, Confirmation confirmation) {
+        return run(
+                confirmation,
+                () -> session.pruneGroups(prefix, idle, isForced, true).thenApply(PlanSession::planPruning),
+                planned -> {
+                    Optional<Set<String>> names = planned.map(
+                            groups -> groups.stream().map(IdleGroup::group).collect(Collectors.toSet()));
+                    return session.pruneGroups(
+                            prefix,
+                            group -> names.map(some -> some.contains(group)).orElse(true),
+                            idle,
+                            isForced,
+                            false);
+                });
+    }
+
+    private static Planned<List<IdleGroup>> planPruning(List<IdleGroup> groups) {
+        List<String> names = groups.stream()
+                .filter(group -> !group.isKept())
+                .map(IdleGroup::group)
+                .toList();
+        List<Effect> effects = List.of(
+                Effect.of(Effect.Kind.GROUP, names.size(), "idle group", "Deletes {} with all progress."),
+                Effect.of(Effect.Kind.NOTE, (long) groups.size() - names.size(), "protected group", "Keeps {}."));
+        return Planned.of(groups, Plan.of(Stream.concat(Stream.of("prune"), names.stream()), effects, ""));
+    }
+
+    public CompletableFuture<Planned<List<LogGap>>> acceptGaps(String topic, Confirmation confirmation) {
+        return run(
+                confirmation,
+                () -> session.acceptGaps(topic, true).thenApply(gaps -> {
+                    Effect effect = Effect.of(
+                            Effect.Kind.MESSAGES,
+                            gaps.stream()
+                                    .mapToLong(gap -> gap.end() - gap.start())
+                                    .sum(),
+                            "lost offset",
+                            "Readers pass {}, so older values of the lost keys may reappear.");
+                    Stream<String> subject = Stream.concat(
+                            Stream.of("accept gaps"), gaps.stream().map(LogGap::acceptanceRow));
+                    return Planned.of(gaps, Plan.of(subject, List.of(effect), ""));
+                }),
+                planned -> session.acceptGaps(topic, false));
+    }
+}

@@ -1,0 +1,94 @@
+package io.mq.web.resource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class PlanRequestsTest extends RequestsThroughFollower {
+
+    private static String planOf(String response) {
+        return all("plan", response).get(0);
+    }
+
+    private static String confirming(String response) {
+        return "{'plan': '" + planOf(response) + "'}";
+    }
+
+    /** Publishes a job for each action, and settles it that way. */
+    private void work(String... actions) {
+        call(200, "PUT " + group, "{'ackMode': 'QUEUE', 'brakePercent': 100}");
+        publish(actions.length);
+        for (String action : actions) {
+            settle(post("receive", "{'max': 1, 'wait': '10s'}"), action);
+        }
+    }
+
+    @Test
+    void topicDeletionCountsScheduledMessagesAndSchedulesAndARefusalHasTheNewPlan() {
+        call(201, "POST " + topic + "/messages", "{'payload': '', 'delay': '1h'}");
+        String shown = call(200, "DELETE " + topic + "?dryRun=true", "");
+        assertThat(shown).contains("Deletes 1 scheduled message.");
+        call(201, "PUT /schedules/" + name + "/nightly", "{'cron': '0 3 1 1 *'}");
+
+        String refusal = call(409, "DELETE " + topic + "?plan=" + planOf(shown), "");
+
+        assertThat(refusal).contains("'reason':'PLAN_CHANGED'", "'text':'Deletes 1 repeating schedule.'");
+        call(204, "DELETE " + topic + "?plan=" + planOf(refusal), "");
+        call(404, "GET " + topic, "");
+    }
+
+    @Test
+    void groupDeletionAndSeekCountJobsByWhatHappensToThem() {
+        work("ack", "ack", "reject", "park");
+
+        assertThat(call(200, "DELETE " + group + "?dryRun=true", ""))
+                .contains("loses 1 unsettled job (1 parked).", "can no longer redrive 1 dead letter.");
+        String seek = "POST " + group + "/seek";
+        String replay = "{'topic': '" + name + "', 'to': 'earliest', %s}";
+        String shown = call(200, seek, replay.formatted("'dryRun': true"));
+        assertThat(shown).contains("runs 2 finished jobs again.", "Keeps 1 dead letter");
+        assertThat(call(200, seek, "{'allTopics': true, 'to': 'latest', 'dryRun': true}"))
+                .contains("skips 1 unsettled job.");
+
+        call(200, seek, replay.formatted("'plan': '" + planOf(shown) + "'"));
+        assertThat(get(group)).contains("'ready':2", "'parked':1", "'dead':1");
+    }
+
+    @Test
+    void redriveAndDiscardTakeOnlyTheMessagesOfTheirPlans() {
+        work("reject", "reject");
+        String discard = post("discard", "{'dryRun': true}");
+        String redrive = post("redrive", "{'dryRun': true}");
+        assertThat(discard).contains("Discards 2 dead letters");
+        long planned = System.currentTimeMillis();
+        await().atMost(Duration.ofMinutes(1)).until(() -> System.currentTimeMillis() > planned);
+        work("reject");
+
+        assertThat(post("discard", confirming(discard))).isEqualTo("{'changed':2}");
+
+        String refusal = call(409, "POST " + queue + "/redrive", confirming(redrive));
+        assertThat(refusal).contains("Delivers 1 dead letter");
+        assertThat(post("redrive", confirming(refusal))).contains("'matched':1");
+    }
+
+    @Test
+    void causeNoneSelectsOnlyWhatAWorkerHasParked() {
+        call(200, "PUT " + group, "{'maxAttempts': 1, 'afterLastAttempt': 'PARK_KEY'}");
+        work("park", "nack");
+
+        assertThat(post("discard", "{'state': 'parked', 'cause': 'none'}")).isEqualTo("{'changed':1}");
+        assertThat(get(group)).contains("'parked':1");
+    }
+
+    @Test
+    void misspeltGroupIsRefused() {
+        call(404, "PATCH " + group, "{'rateLimit': 1}");
+        call(404, "POST " + group + "/seek", "{'topic': '" + name + "', 'to': 'latest'}");
+        call(404, "GET " + group, "");
+
+        call(200, "POST " + group + "/seek", "{'topic': '" + name + "', 'to': 'latest', 'create': true}");
+        get(group);
+    }
+}
