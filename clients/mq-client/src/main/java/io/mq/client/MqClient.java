@@ -44,7 +44,8 @@ import java.util.function.Supplier;
  *
  * <p><b>Threads.</b> Thread-safe. One event loop thread handles all network I/O and timers. Callbacks and listeners run
  * on other threads, which are created on demand. A callback or listener may block. Blocking delays only the producer,
- * consumer or worker that it belongs to. By default, all of the client's threads are daemon threads.
+ * consumer or worker that it belongs to. By default, all of the client's threads are daemon threads. If the JVM exits
+ * while the client is open, a shutdown hook waits up to the deadline for the messages that its producers have accepted.
  */
 public final class MqClient implements AutoCloseable {
 
@@ -66,6 +67,8 @@ public final class MqClient implements AutoCloseable {
     /** The open connection records. They are closed last, because producers and consumers use what they own. */
     private final Set<ConnectionRecord> records = ConcurrentHashMap.newKeySet();
 
+    private final ExitFlush exitFlush;
+
     private volatile boolean closed;
 
     private MqClient(Builder builder) {
@@ -74,6 +77,8 @@ public final class MqClient implements AutoCloseable {
         connection = transport.connection();
         transactions = new Transactions(connection, tracing, builder.transactionBytesMax);
         resourceManager = new ResourceManager(transactions);
+        exitFlush = new ExitFlush(open, connection.deadline());
+        exitFlush.register();
     }
 
     private static String target(List<String> addresses) {
@@ -235,6 +240,7 @@ public final class MqClient implements AutoCloseable {
         List.copyOf(records).forEach(ConnectionRecord::close);
         transactions.close();
         transport.close();
+        exitFlush.unregister();
     }
 
     private static void closeQuietly(AutoCloseable one) {

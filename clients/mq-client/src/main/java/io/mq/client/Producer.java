@@ -301,7 +301,7 @@ public final class Producer implements AutoCloseable {
         Waiting.on(allCompleted(), Duration.ofDays(1), "flush");
     }
 
-    private CompletableFuture<Void> allCompleted() {
+    CompletableFuture<Void> allCompleted() {
         return CompletableFuture.allOf(pipelines.flush(), scheduled.flush());
     }
 
