@@ -5,6 +5,7 @@ import io.mq.client.internal.transaction.PendingTransaction;
 import io.mq.proto.TransactionPublish;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 
 /**
  * Publishes messages, acks leased messages and commits offsets, all or nothing. Begin each transaction with
@@ -102,6 +103,15 @@ public final class Transaction implements AutoCloseable {
      */
     public void dropUndeliverableReplies() {
         pending.dropUndeliverableReplies();
+    }
+
+    /**
+     * Returns a thread-safe map that lives as long as this transaction, and is shared by all sessions of an XA branch.
+     *
+     * @hidden for internal use only
+     */
+    public Map<String, String> attributes() {
+        return pending.attributes();
     }
 
     /**

@@ -155,6 +155,27 @@ class DuplicateIdTest extends WithXaBroker {
         assertThat(drain(orders)).containsExactly("second");
     }
 
+    @Test
+    void retryThatGetsOnlyTheIdArrives() throws JMSException {
+        Queue retries = newQueue();
+        with(plain, "a").send(orders, "job");
+        Message cleared = take(orders);
+        cleared.clearProperties();
+        with(plain, "a").send(orders, cleared);
+
+        try (JMSContext transacted = factory.createContext(JMSContext.SESSION_TRANSACTED)) {
+            for (Queue to : List.of(retries, orders)) {
+                next(transacted, to.equals(orders) ? retries : orders);
+                with(transacted, "a").send(to, "retry");
+                transacted.commit();
+            }
+            with(transacted, "a").send(orders, "repeat");
+            transacted.commit();
+        }
+
+        assertThat(drain(orders)).containsExactly("retry");
+    }
+
     private static Message take(Queue queue) {
         return next(plain, queue);
     }

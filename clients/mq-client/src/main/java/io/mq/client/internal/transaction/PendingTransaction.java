@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +44,7 @@ public final class PendingTransaction {
     private final TransactionBuffer buffer;
     private final Map<Consumer, TransactedOffsets> offsets = new HashMap<>();
     private final CompletableFuture<Void> success = new CompletableFuture<>();
+    private final Map<String, String> attributes = new ConcurrentHashMap<>();
     private volatile boolean dropsReplies;
     private ClientLoop.Timer timer = () -> {};
     private State state = State.OPEN;
@@ -102,6 +104,10 @@ public final class PendingTransaction {
 
     public void dropUndeliverableReplies() {
         dropsReplies = true;
+    }
+
+    public Map<String, String> attributes() {
+        return attributes;
     }
 
     public void whenTransacted(Runnable action) {

@@ -6,6 +6,7 @@ import io.mq.client.QueueReceiver;
 import io.mq.client.Transaction;
 import io.mq.jms.internal.client.CurrentTransaction;
 import io.mq.jms.internal.client.JmsErrors;
+import io.mq.jms.internal.message.DuplicateIds;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Session;
@@ -80,6 +81,7 @@ public final class Acknowledgements {
         Optional<Transaction> current = transaction.get();
         if (current.isPresent()) {
             current.get().ack(message);
+            DuplicateIds.noteIn(current.get(), message);
             return;
         }
         synchronized (this) {

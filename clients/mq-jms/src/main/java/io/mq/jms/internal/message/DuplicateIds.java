@@ -3,8 +3,11 @@ package io.mq.jms.internal.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
+import io.mq.client.LeasedMessage;
 import io.mq.client.Message;
 import io.mq.client.MessageContent;
+import io.mq.client.Transaction;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -35,13 +38,13 @@ public final class DuplicateIds {
     /** The broker's limit for an id. */
     private static final int ID_CHARS_MAX = 256;
 
-    private record Trail(String messageId, List<String> topics) {
+    private record Trail(String text, String messageId, List<String> topics) {
 
         /** Returns empty if the application has changed the id since it received the message. */
         static Optional<Trail> parse(String text, String id) {
             List<String> words = text == null ? List.of() : List.of(text.split(" ", -1));
             return words.size() > 2 && words.get(0).equals(hashCodeOf(id))
-                    ? Optional.of(new Trail(words.get(1), words.subList(2, words.size())))
+                    ? Optional.of(new Trail(text, words.get(1), words.subList(2, words.size())))
                     : Optional.empty();
         }
 
@@ -68,17 +71,33 @@ public final class DuplicateIds {
                 " ", hashCodeOf(id), content.messageId(), list.length() > TOPICS_CHARS_MAX ? ALL_TOPICS : list));
     }
 
-    /** Returns the message to publish to the topic. */
-    public static Message apply(Record record, String topic) {
+    /** Notes a message's trail in the transaction that consumes it, for a new message that gets only its id. */
+    public static void noteIn(Transaction transaction, LeasedMessage consumed) {
+        trailOf(consumed, consumed.topic())
+                .ifPresent(trail ->
+                        transaction.attributes().put(TRAIL + consumed.headers().get(ID), trail));
+    }
+
+    /**
+     * Returns the message to publish to the topic.
+     *
+     * @param record the encoded form of {@code sent}
+     */
+    public static Message apply(
+            jakarta.jms.Message sent, Record record, String topic, Optional<Transaction> transaction) {
         String id = record.lastHeaderValue(ID);
         if (id == null || id.isEmpty()) {
             return Message.of(record);
         }
-        String text = Trail.parse(record.lastHeaderValue(TRAIL), id)
-                .filter(trail -> trail.includes(topic))
-                .map(trail -> "resent:" + trail.messageId + ":" + id)
+        Optional<Trail> trail = Trail.parse(record.lastHeaderValue(TRAIL), id)
+                .or(() -> Trail.parse(sent instanceof MqMessage own ? own.receivedTrail : null, id))
+                .or(() -> transaction.flatMap(
+                        open -> Trail.parse(open.attributes().get(TRAIL + id), id)));
+        String text = trail.filter(passed -> passed.includes(topic))
+                .map(passed -> "resent:" + passed.messageId + ":" + id)
                 .orElse(id);
-        return Message.of(record)
+        return Message.of(trail.map(passed -> record.with(List.of(new Header(TRAIL, passed.text))))
+                        .orElse(record))
                 .withDeduplicationId(text.codePointCount(0, text.length()) > ID_CHARS_MAX ? sha256(text) : text);
     }
 

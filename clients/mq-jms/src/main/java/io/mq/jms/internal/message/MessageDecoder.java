@@ -58,7 +58,10 @@ public final class MessageDecoder {
         readFields(message, content, appendedAt);
         readProperties(message, headers);
         readRecordFields(message, content);
-        DuplicateIds.trailOf(content, topic).ifPresent(trail -> message.properties.put(DuplicateIds.TRAIL, trail));
+        DuplicateIds.trailOf(content, topic).ifPresent(trail -> {
+            message.properties.put(DuplicateIds.TRAIL, trail);
+            message.receivedTrail = trail;
+        });
         message.setJMSDestination(destination);
         message.setDeliveryCount(deliveryCount);
         message.makeReadOnly();

@@ -91,6 +91,7 @@ public final class MessageEncoder {
         for (Map.Entry<String, Object> property : properties.entrySet()) {
             String name = property.getKey();
             if (Wire.isDerived(name)) {
+                Wire.requireEncodable(name, String.valueOf(property.getValue()));
                 continue;
             }
             ValueType type = ValueType.of(property.getValue());
@@ -102,15 +103,15 @@ public final class MessageEncoder {
         add(headers, Wire.TYPES, types.toString());
     }
 
-    private static void addNumber(List<Header> headers, String name, long value, long implied) {
+    private static void addNumber(List<Header> headers, String name, long value, long implied) throws JMSException {
         if (value != implied) {
             add(headers, name, Long.toString(value));
         }
     }
 
-    private static void add(List<Header> headers, String name, String value) {
+    private static void add(List<Header> headers, String name, String value) throws JMSException {
         if (value != null) {
-            headers.add(new Header(name, value));
+            headers.add(new Header(Wire.requireEncodable("a property name", name), Wire.requireEncodable(name, value)));
         }
     }
 }

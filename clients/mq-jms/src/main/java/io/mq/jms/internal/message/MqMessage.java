@@ -28,6 +28,9 @@ public class MqMessage extends HeaderFields {
     /** The received key if it is not UTF-8, so that {@code JMSXGroupID} cannot restore it; otherwise null. */
     ByteBuffer receivedKey;
 
+    /** See {@link DuplicateIds}. It survives {@link #clearProperties}, after which an application may set the id again. */
+    String receivedTrail;
+
     private boolean propertiesReadOnly;
     private boolean bodyReadOnly;
     private Acknowledger acknowledger;

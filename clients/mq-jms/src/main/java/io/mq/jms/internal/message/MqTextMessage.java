@@ -44,7 +44,7 @@ public final class MqTextMessage extends MqMessage implements TextMessage {
     }
 
     @Override
-    byte[] payload() {
-        return text == null ? NO_BYTES : text.getBytes(UTF_8);
+    byte[] payload() throws JMSException {
+        return text == null ? NO_BYTES : Wire.requireEncodable("the text", text).getBytes(UTF_8);
     }
 }

@@ -57,7 +57,18 @@ final class TypedJson {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return text.toString().getBytes(UTF_8);
+        return escapeUnpairedSurrogates(text.toString()).getBytes(UTF_8);
+    }
+
+    /** UTF-8 cannot encode half of a surrogate pair, but a JSON string can. */
+    private static String escapeUnpairedSurrogates(String json) {
+        StringBuilder escaped = new StringBuilder();
+        int from = 0;
+        for (int at = Wire.findUnpairedSurrogate(json, 0); at >= 0; at = Wire.findUnpairedSurrogate(json, from)) {
+            escaped.append(json, from, at).append("\\u").append(Integer.toHexString(json.charAt(at)));
+            from = at + 1;
+        }
+        return from == 0 ? json : escaped.append(json, from, json.length()).toString();
     }
 
     private static void writeValue(JsonWriter out, Object value) throws IOException, MessageFormatException {
@@ -70,9 +81,6 @@ final class TypedJson {
                 out.beginObject().name(type.label);
                 if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
                     out.value(number);
-                } else if (value instanceof Character character && Character.isSurrogate(character)) {
-                    // UTF-8 cannot encode half of a surrogate pair.
-                    out.jsonValue("\"\\u" + Integer.toHexString(character) + "\"");
                 } else {
                     out.value(type.format(value));
                 }

@@ -56,7 +56,7 @@ public final class Sender {
         long now = scope.options().clock().millis();
         options.stamp(message, to, now);
         Record record = MessageEncoder.toRecord(message);
-        var plain = DuplicateIds.apply(record, destination.brokerName());
+        var plain = DuplicateIds.apply(message, record, destination.brokerName(), JmsErrors.call(transaction));
         var encoded =
                 destination instanceof Topic ? plain.withHeader(ConnectionScope.ORIGIN_HEADER, scope.origin()) : plain;
         Instant due = options.delayMillis() == 0 ? null : Instant.ofEpochMilli(now + options.delayMillis());

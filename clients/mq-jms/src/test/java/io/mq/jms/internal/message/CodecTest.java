@@ -3,6 +3,7 @@ package io.mq.jms.internal.message;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.batch.ExtendedRecords;
 import io.mq.batch.Record;
@@ -13,6 +14,7 @@ import jakarta.jms.BytesMessage;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageFormatException;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.TemporaryQueue;
 import java.lang.reflect.InvocationTargetException;
@@ -238,5 +240,23 @@ class CodecTest {
         reply.setBooleanProperty("JMS_mq_tombstone", true);
 
         assertThat(Codec.roundTrip(reply).getBody(String.class)).isEqualTo("done");
+    }
+
+    @Test
+    void unpairedSurrogateIsKeptInJsonAndRefusedElsewhere() throws JMSException {
+        String cut = "\uD83D\uDE00 \uD83D";
+        MqMapMessage map = new MqMapMessage();
+        map.setString(cut, "\uDE00" + cut);
+        assertThat(((MqMapMessage) Codec.roundTrip(map)).getString(cut)).isEqualTo("\uDE00" + cut);
+
+        assertThatThrownBy(() -> Codec.roundTrip(new MqTextMessage(cut)))
+                .isInstanceOf(MessageFormatException.class)
+                .hasMessageContaining("the text has an unpaired surrogate at index 3");
+        for (String name : List.of("note", "JMSXGroupID")) {
+            MqMessage message = new MqMessage();
+            message.setStringProperty(name, cut);
+            assertThatThrownBy(() -> Codec.roundTrip(message))
+                    .hasMessageContaining(name + " has an unpaired surrogate");
+        }
     }
 }
