@@ -226,7 +226,7 @@ class JobControlsTest extends WithRealBroker {
     @Test
     void groupWithSettingsIsPrunedOnlyByForce() {
         Admin admin = client.admin();
-        admin.alterGroup("old", GroupSettings.NONE.withFilter("a = 'b'")).join();
+        admin.alterGroup("old", GroupSettings.LOG.withFilter("a = 'b'")).join();
         PruneOptions options = PruneOptions.idleFor(Duration.ZERO).withPrefix("old");
 
         assertThat(admin.pruneGroups(options).join())
