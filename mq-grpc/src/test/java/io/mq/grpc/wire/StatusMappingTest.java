@@ -76,6 +76,7 @@ class StatusMappingTest {
             Map.entry(Reason.MESSAGE_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.SCHEDULE_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.PLAN_CHANGED, Code.FAILED_PRECONDITION),
+            Map.entry(Reason.KEYS_WOULD_MOVE, Code.FAILED_PRECONDITION),
             Map.entry(Reason.REDRIVE_UNFINISHED, Code.FAILED_PRECONDITION),
             Map.entry(Reason.STORE_NOT_CONFIGURED, Code.FAILED_PRECONDITION),
             Map.entry(Reason.STORE_UNAVAILABLE, Code.UNAVAILABLE),

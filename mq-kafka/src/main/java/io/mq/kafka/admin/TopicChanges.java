@@ -211,7 +211,7 @@ final class TopicChanges {
             session.requireMayAlter(topic.name(), change);
             return CompletableFuture.completedFuture(topics.validateChange(topic.name(), partitions, change));
         }
-        return session.alterTopic(topic.name(), partitions, change);
+        return session.alterTopicForKafka(topic.name(), partitions, change);
     }
 
     CompletableFuture<DeleteTopicsResponseData> delete(Call call, DeleteTopicsRequestData request) {

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.topic.KeyMoves;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.client.Clients;
 import io.mq.core.broker.compaction.CompactedGaps;
@@ -153,6 +154,10 @@ public final class Broker implements Closeable {
 
     public KafkaLogs kafkaLogs() {
         return reading.kafkaLogs();
+    }
+
+    public KeyMoves keyMoves() {
+        return new KeyMoves(shards, reading.searches(), consuming.scanner(), node.platform().clock());
     }
 
     public Searches searches() {

@@ -148,6 +148,7 @@ public final class RefusalCheck {
                     LEASE_LOST,
                     REDRIVE_UNFINISHED,
                     PLAN_CHANGED,
+                    KEYS_WOULD_MOVE,
                     USER_EXISTS,
                     TOKEN_NOT_FOUND,
                     RULE_NOT_FOUND,

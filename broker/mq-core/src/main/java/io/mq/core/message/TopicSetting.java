@@ -112,6 +112,16 @@ public final class TopicSetting<T> extends TaggedSetting<T> {
             span -> Bounds.require(
                     "config.deduplication_window", span, Duration.ofSeconds(1), Duration.ofDays(7), "1s to 7 days"));
 
+    /**
+     * When partitions were last added while the topic had messages, in milliseconds since the Unix epoch. The broker
+     * sets it, and no API shows it.
+     */
+    public static final TopicSetting<Long> PARTITIONS_ADDED_AT =
+            declare(16, 11, "partitionsAddedAt", LONG, Optional.empty(), UnaryOperator.identity());
+
+    private static final List<TopicSetting<?>> OF_USERS =
+            FIELDS.all().stream().filter(setting -> !setting.equals(PARTITIONS_ADDED_AT)).toList();
+
     private final Optional<T> defaultValue;
 
     private TopicSetting(
@@ -129,9 +139,9 @@ public final class TopicSetting<T> extends TaggedSetting<T> {
         return declare(tag, level, name, FLAG, Optional.of(false), UnaryOperator.identity());
     }
 
-    /** Returns all settings, in the order of their declarations. */
+    /** Returns all settings that users can change, in the order of their declarations. */
     public static List<TopicSetting<?>> all() {
-        return FIELDS.all();
+        return OF_USERS;
     }
 
     /** Returns the default, which is empty if there is none or if the broker's configuration gives it. */

@@ -180,7 +180,11 @@ public final class Topics {
      */
     public CompletableFuture<Topic> alter(String name, int partitions, TopicConfig change) {
         Topic topic = validateChange(name, partitions, change);
-        return journal.submit(new AlterTopicCommand(topic.id(), partitions, change, hasTaggedSettings()))
+        boolean movesKeys = partitions > topic.partitions()
+                && shards.haveLevel(TopicSetting.PARTITIONS_ADDED_AT.level())
+                && describe(topic).messages() > 0;
+        TopicConfig stored = movesKeys ? change.with(TopicSetting.PARTITIONS_ADDED_AT, clock.millis()) : change;
+        return journal.submit(new AlterTopicCommand(topic.id(), partitions, stored, hasTaggedSettings()))
                 .thenCompose(altered -> {
                     if (partitions > topic.partitions()) {
                         // The response to Kafka's CreatePartitions cannot carry a warning.
