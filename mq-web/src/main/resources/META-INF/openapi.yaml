@@ -935,6 +935,63 @@ paths:
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/topics/{topic}/groups/{group}/progress:
+    get:
+      operationId: listFinished
+      tags: [queues]
+      summary: "List the offsets that a queue group has finished"
+      description: |
+        A message is finished if the group has acknowledged or dropped it. A dead message is not finished.
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+        - name: partition
+          in: query
+          description: "The number, counted from 0"
+          schema: { type: integer, format: int32, default: 0 }
+        - name: offset
+          in: query
+          description: "The first offset to examine"
+          schema: { type: integer, format: int64, default: 0, minimum: 0 }
+      responses:
+        '200':
+          description: "A page of ranges, which may be empty although more follow"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/FinishedRangeList' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        default: { $ref: '#/components/responses/Problem' }
+    post:
+      operationId: restoreProgress
+      tags: [queues]
+      summary: "Mark messages as finished, delayed, parked or dead, as `mq backup restore` does"
+      description: |
+        The group must already read the topic. A message that is leased, prepared, delayed, parked or dead stays as it is, so
+        the request is safe to repeat. `failed` is applied before `finished`.
+      parameters:
+        - $ref: '#/components/parameters/topic'
+        - $ref: '#/components/parameters/group'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/RestoreProgress' }
+      responses:
+        '200':
+          description: "The number of messages changed"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Changed' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
+        '429': { $ref: '#/components/responses/Busy' }
+        '503': { $ref: '#/components/responses/Unavailable' }
+        '504': { $ref: '#/components/responses/OutcomeUnknown' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/topics/{topic}/groups/{group}/skip:
     post:
       operationId: skipMessages

@@ -65,6 +65,7 @@ public final class AccessMatrix {
             Map.entry("POST /api/v1/idle-groups/prune", "{'idle': '7d'}"),
             Map.entry("PUT /api/v1/groups/{group}", "{}"),
             Map.entry("PATCH /api/v1/groups/{group}", "{}"),
+            Map.entry("POST /api/v1/topics/{topic}/groups/{group}/progress", "{}"),
             Map.entry("POST /api/v1/topics/{topic}/groups/{group}/receive", "{}"),
             Map.entry("POST /api/v1/topics/{topic}/groups/{group}/settle", "{'results': []}"),
             Map.entry("POST /api/v1/topics/{topic}/groups/{group}/free", "{'messages': [{'offset': 0}]}"),

@@ -71,7 +71,8 @@ class OperationCoverageTest {
             transaction list: LIST_TRANSACTIONS
             transaction commit: DECIDE_TRANSACTION
             transaction forget: FORGET_TRANSACTION
-            backup save: FETCH_KEPT
+            backup save: FETCH_KEPT LIST_FINISHED
+            backup restore: RESTORE_PROGRESS
             snapshot list: LIST_SNAPSHOTS
             snapshot create: CREATE_SNAPSHOT DESCRIBE_SNAPSHOT_JOB
             snapshot status: DESCRIBE_SNAPSHOT_STATUS

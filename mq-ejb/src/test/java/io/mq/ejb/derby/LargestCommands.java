@@ -72,6 +72,7 @@ import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.command.queue.PurgeQueueCommand;
 import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.RestoreQueueCommand;
 import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
@@ -467,6 +468,8 @@ final class LargestCommands {
                         List.of(new CopyMessagesCommand.Source(1, new Place(PARTITION, 1), MANY)),
                         PARTITION.side(SideLogKind.KEPT),
                         batch(1)),
+                new RestoreQueueCommand(
+                        queue, MILLIS, List.of(), List.of(new RestoreQueueCommand.OffsetRange(MANY, MANY + 1))),
                 new AdmitEarlyCommand(queue, MILLIS, 0, List.of(), List.of())
                         .with(new AdmitEarlyCommand.Bypass(0, List.of((1L << 40) - 2))),
                 new AdmitEarlyCommand(

@@ -21,6 +21,8 @@ import io.mq.web.representation.DeadLetterJson.FailureReasonList;
 import io.mq.web.representation.Encoding;
 import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.MessageJson;
+import io.mq.web.representation.ProgressJson.FinishedRangeList;
+import io.mq.web.representation.ProgressJson.RestoreProgress;
 import io.mq.web.representation.QueueJson.Changed;
 import io.mq.web.representation.QueueJson.EditMessage;
 import io.mq.web.representation.QueueJson.Explained;
@@ -257,6 +259,28 @@ public class QueueResource {
                                 edit.headersToSet(),
                                 edit.removeHeaders() == null ? Set.of() : Set.copyOf(edit.removeHeaders()))))
                 .thenCompose(edited -> responder.sendJson(encoding, body -> QueuedMessage.of(edited, body)));
+    }
+
+    @GET
+    @Path("progress")
+    public CompletionStage<FinishedRangeList> finished(
+            @PathParam("topic") String topic,
+            @PathParam("group") String group,
+            @QueryParam("partition") @DefaultValue("0") Integer partition,
+            @QueryParam("offset") @DefaultValue("0") @Within(min = 0) Long offset) {
+        return responder.of(session.queues().finished(topic, group, partition, offset), FinishedRangeList::of);
+    }
+
+    @POST
+    @Path("progress")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Changed> restoreProgress(
+            @PathParam("topic") String topic, @PathParam("group") String group, RestoreProgress input) {
+        int partition = Objects.requireNonNullElse(input.partition(), 0);
+        return responder.of(
+                session.queues()
+                        .restoreProgress(topic, group, partition, input.failedMessages(), input.finishedRanges()),
+                Changed::of);
     }
 
     @POST

@@ -136,6 +136,8 @@ class OpenApiIT {
         assertThat(call(200, "GET", "/api/v1/events?count=1", "", "")).contains("event: overview", "1 dead letter");
         call(200, "GET", q + "/export?encoding=utf8");
         call(200, "PATCH", q + "/messages/0/0", JSON, "{\"payload\":\"SG8=\"}");
+        call(200, "GET", q + "/progress?partition=0&offset=0");
+        call(200, "POST", q + "/progress", JSON, "{\"finished\":[{\"offset\":0,\"endOffset\":1}]}");
         call(200, "POST", q + "/free", JSON, "{\"messages\":[{\"offset\":1}]}");
         call(200, "POST", q + "/skip", JSON, "{\"messages\":[{\"offset\":1}]}");
         call(200, "POST", q + "/redrive", JSON, "{\"perSecond\":10}");

@@ -257,7 +257,7 @@ public final class Backlog {
         return true;
     }
 
-    private void add(Arrival arrival, boolean isInOrder) {
+    void add(Arrival arrival, boolean isInOrder) {
         Slot slot = new Slot(arrival.offset(), arrival.key(), arrival.appendedAt(), arrival.bytes());
         // Selectors examine messages in offset order, and out of order only those that were parked.
         slot.status = isInOrder ? Status.BLOCKED : Status.PARKED;
@@ -265,7 +265,7 @@ public final class Backlog {
     }
 
     /** Records the final state of the messages in a range that never enter the backlog. */
-    private void passOver(long fromInclusive, long toExclusive, DeliveryState why) {
+    void passOver(long fromInclusive, long toExclusive, DeliveryState why) {
         if (fromInclusive < toExclusive) {
             early.forEachGap(fromInclusive, toExclusive, (start, end) -> history.add(start, end, why));
         }
@@ -470,6 +470,10 @@ public final class Backlog {
 
     public BacklogBypass bypass() {
         return new BacklogBypass(this, slots, order, early, history);
+    }
+
+    public BacklogProgress progress() {
+        return new BacklogProgress(this, slots, early, transitions);
     }
 
     public BacklogPurge purge() {

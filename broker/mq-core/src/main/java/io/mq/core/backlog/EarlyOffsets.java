@@ -94,7 +94,7 @@ final class EarlyOffsets {
         return offset;
     }
 
-    private long nextPresent(long from) {
+    long nextPresent(long from) {
         Map.Entry<Long, EarlyPage> first = covering(from);
         for (EarlyPage page : pages.tailMap(first == null ? from / PAGE_OFFSETS : first.getKey())
                 .values()) {

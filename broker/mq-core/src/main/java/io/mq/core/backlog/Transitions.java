@@ -282,7 +282,7 @@ final class Transitions {
         return setAside(slot, parks ? Status.PARKED : Status.DEAD_LETTER_PENDING, now, Optional.of(cause), reason);
     }
 
-    private DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
+    DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
         order.move(slot, status, time);
         slots.hold(slot, null);
         // If the message will be retried, store its failure reason only while the stored reasons use less than an

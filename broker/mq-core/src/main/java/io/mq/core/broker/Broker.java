@@ -1,6 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.topic.KeyMoves;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.client.Clients;
 import io.mq.core.broker.compaction.CompactedGaps;
@@ -21,6 +20,7 @@ import io.mq.core.broker.shard.ShardAvailability;
 import io.mq.core.broker.shard.ShardData;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.tier.TierStatus;
+import io.mq.core.broker.topic.KeyMoves;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.broker.transaction.TransactionOperations;
@@ -157,7 +157,8 @@ public final class Broker implements Closeable {
     }
 
     public KeyMoves keyMoves() {
-        return new KeyMoves(shards, reading.searches(), consuming.scanner(), node.platform().clock());
+        return new KeyMoves(
+                shards, reading.searches(), consuming.scanner(), node.platform().clock());
     }
 
     public Searches searches() {

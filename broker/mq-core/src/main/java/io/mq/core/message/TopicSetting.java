@@ -119,8 +119,9 @@ public final class TopicSetting<T> extends TaggedSetting<T> {
     public static final TopicSetting<Long> PARTITIONS_ADDED_AT =
             declare(16, 11, "partitionsAddedAt", LONG, Optional.empty(), UnaryOperator.identity());
 
-    private static final List<TopicSetting<?>> OF_USERS =
-            FIELDS.all().stream().filter(setting -> !setting.equals(PARTITIONS_ADDED_AT)).toList();
+    private static final List<TopicSetting<?>> OF_USERS = FIELDS.all().stream()
+            .filter(setting -> !setting.equals(PARTITIONS_ADDED_AT))
+            .toList();
 
     private final Optional<T> defaultValue;
 

@@ -43,6 +43,7 @@ import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
 import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.RestoreQueueCommand;
 import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.StoreDueTimesCommand;
@@ -124,6 +125,7 @@ final class StrandedCommands {
     private static final Set<Class<?>> DROPPED = Set.of(
             LeaseCommand.class,
             AdmitEarlyCommand.class,
+            RestoreQueueCommand.class,
             SettleCommand.class,
             RedriveCommand.class,
             DeleteSettledCommand.class,

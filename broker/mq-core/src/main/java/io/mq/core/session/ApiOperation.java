@@ -98,6 +98,8 @@ public enum ApiOperation {
             rpc(MESSAGES, "Redrive", BY_SESSION),
             rest(MESSAGES, "POST topics/{topic}/groups/{group}/redrive", "GET topics/{topic}/groups/{group}/redrive")),
     LIST_FAILURE_REASONS(rest(MESSAGES, "GET topics/{topic}/groups/{group}/reasons")),
+    LIST_FINISHED(rest(MESSAGES, "GET topics/{topic}/groups/{group}/progress")),
+    RESTORE_PROGRESS(rest(MESSAGES, "POST topics/{topic}/groups/{group}/progress")),
     LIST_DEAD_LETTER_QUEUES(rest(CATALOG, "GET dead-letters")),
 
     // Transactions

@@ -4,9 +4,11 @@ import io.mq.batch.Record.Header;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.backlog.BacklogProgress.Finished;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.command.queue.RestoreQueueCommand.OffsetRange;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
@@ -23,6 +25,7 @@ import io.mq.core.queue.admin.FailureTally;
 import io.mq.core.queue.admin.ListedMessage;
 import io.mq.core.queue.admin.Listing;
 import io.mq.core.queue.admin.MessagePlace;
+import io.mq.core.queue.admin.ProgressTransfer.FailedMessage;
 import io.mq.core.queue.admin.QueueOperations;
 import io.mq.core.queue.admin.RedriveRequest;
 import io.mq.core.queue.admin.RedriveSelection;
@@ -267,6 +270,26 @@ public final class QueueSession {
                             .forEach(kept -> session.consumed(1, kept.record().sizeInBytes()));
                     return Fetched.of(page);
                 });
+    }
+
+    /** Needs {@code consume} on the topic, for the same reason as {@link #explain(String, String, MessagePlace)}. */
+    public CompletableFuture<Finished> finished(String topic, String group, int partition, long fromOffset) {
+        authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
+        authorizer.requireVisible(Kind.GROUP, group);
+        return broker.queues().operations().progress(topic, group).finished(partition, fromOffset);
+    }
+
+    /** Failed messages need {@code consume} on the topic, because a dead one is copied to the dead-letter topic. */
+    public CompletableFuture<Integer> restoreProgress(
+            String topic, String group, int partition, List<FailedMessage> failed, List<OffsetRange> finished) {
+        if (!failed.isEmpty()) {
+            authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
+        }
+        return move(
+                "restore-progress",
+                topic,
+                group,
+                queue -> queue.progress(topic, group).restore(partition, failed, finished));
     }
 
     public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {

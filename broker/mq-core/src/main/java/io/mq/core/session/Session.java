@@ -291,12 +291,16 @@ public final class Session {
     /** Changes a topic, unless that would break the order or the tombstones of its keys. */
     public CompletableFuture<Topic> alterTopic(String name, int partitions, TopicConfig change) {
         requireMayAlter(name, change);
-        return change(Operation.ALTER, Resource.topic(name), () -> requireKeysSafe(name, partitions, change)
-                .thenCompose(safe -> broker.topics().alter(name, partitions, change)));
+        return change(
+                Operation.ALTER,
+                Resource.topic(name),
+                () -> requireKeysSafe(name, partitions, change)
+                        .thenCompose(safe -> broker.topics().alter(name, partitions, change)));
     }
 
     CompletableFuture<Void> requireKeysSafe(String name, int partitions, TopicConfig change) {
-        return broker.keyMoves().requireSafe(broker.topics().validateChange(name, partitions, change), partitions, change);
+        return broker.keyMoves()
+                .requireSafe(broker.topics().validateChange(name, partitions, change), partitions, change);
     }
 
     /** Changes a topic as Kafka does, whatever that does to its keys. */

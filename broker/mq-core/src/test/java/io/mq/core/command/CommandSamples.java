@@ -45,6 +45,7 @@ import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
 import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.RestoreQueueCommand;
 import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.StoreDueTimesCommand;
@@ -92,6 +93,7 @@ import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicKey;
 import io.mq.core.message.TopicSetting;
+import io.mq.core.state.QueueCommandMix;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -258,6 +260,7 @@ public final class CommandSamples {
                         .with(new AdmitEarlyCommand.Bypass(10, List.of(11L)));
             case ADMIT_EARLY ->
                 new AdmitEarlyCommand(QUEUE, NOW, 3, List.of(4L), List.of(new LeaseCommand.Arrival(5, 6, 7, 8, 9)));
+            case RESTORE_QUEUE -> QueueCommandMix.restore(QUEUE, NOW, 3, RestoreQueueCommand.State.DEAD);
             case APPEND_ONCE -> new AppendOnceCommand(WITH_ID);
             case EXPIRE_DEDUPLICATION_IDS -> new ExpireIdsCommand(NOW);
             case TRANSACT_WITH_IDS ->

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.core.message.Due;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.Due;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that partitions are added only where each key keeps its order and its tombstones. */
 class AddedPartitionsTest extends QueueFixture {
-    private static final TopicConfig COMPACT = TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT);
+    private static final TopicConfig COMPACT =
+            TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT);
 
     private CompletableFuture<Void> check(int partitions, TopicConfig change) {
         Topic topic = fixture.broker().topics().find(TOPIC).orElseThrow();
@@ -38,7 +39,8 @@ class AddedPartitionsTest extends QueueFixture {
         assertThatThrownBy(check::join)
                 .cause()
                 .hasMessageContaining(advice)
-                .isInstanceOfSatisfying(BrokerException.class, e -> assertThat(e.reason()).isEqualTo(Reason.KEYS_WOULD_MOVE));
+                .isInstanceOfSatisfying(
+                        BrokerException.class, e -> assertThat(e.reason()).isEqualTo(Reason.KEYS_WOULD_MOVE));
     }
 
     @Test

@@ -1,6 +1,9 @@
 package io.mq.core.simulation;
 
 import io.mq.batch.Record;
+import io.mq.core.backlog.Cause;
+import io.mq.core.command.queue.RestoreQueueCommand.OffsetRange;
+import io.mq.core.command.queue.RestoreQueueCommand.State;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
@@ -8,6 +11,7 @@ import io.mq.core.message.MessageId;
 import io.mq.core.queue.admin.ListedMessage;
 import io.mq.core.queue.admin.Listing;
 import io.mq.core.queue.admin.MessagePlace;
+import io.mq.core.queue.admin.ProgressTransfer.FailedMessage;
 import io.mq.core.queue.admin.RedriveRequest;
 import io.mq.core.queue.context.QueuedRecord;
 import io.mq.core.queue.lease.LeasedBatch;
@@ -20,6 +24,7 @@ import io.mq.core.simulation.model.ModelGroup;
 import io.mq.core.simulation.model.ModelMessage;
 import io.mq.core.simulation.model.Violation;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -241,8 +246,34 @@ final class QueueWorkers {
                         .redrive(group.topic().name(), group.name(), RedriveRequest.of(RedriveRequest.Action.START)));
     }
 
-    /** Edits, frees or skips a dead or parked message. */
+    /** Restores a waiting message as finished or dead. */
+    private void restore(ModelGroup group, QueuedRecord queued) {
+        ModelMessage message = read(group, queued);
+        long offset = queued.offset();
+        boolean isDead = scenario.chance(50);
+        if (isDead) {
+            group.rejected(message, false);
+        } else {
+            group.mayHaveDropped(message);
+        }
+        FailedMessage dead = new FailedMessage(offset, State.DEAD, 1, Optional.of(Cause.REJECTED), "", Instant.EPOCH);
+        world.call(
+                "restore " + message + " as " + (isDead ? "dead" : "finished") + " for " + group,
+                broker -> broker.queues()
+                        .operations()
+                        .progress(group.topic().name(), group.name())
+                        .restore(
+                                queued.partition(),
+                                isDead ? List.of(dead) : List.of(),
+                                isDead ? List.of() : List.of(new OffsetRange(offset, offset + 1))));
+    }
+
+    /** Edits, frees or skips a dead or parked message, or restores a waiting one. */
     void triage(ModelGroup group) {
+        if (scenario.chance(20)) {
+            scenario.anyOf(list(group, DeliveryState.READY, false)).ifPresent(queued -> restore(group, queued));
+            return;
+        }
         scenario.anyOf(list(group, scenario.oneOf(DeliveryState.DEAD, DeliveryState.PARKED), false))
                 .ifPresent(queued -> {
                     ModelMessage message = read(group, queued);

@@ -21,6 +21,7 @@ import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.command.queue.RedriveCommand;
 import io.mq.core.command.queue.RedriveCommand.Step;
+import io.mq.core.command.queue.RestoreQueueCommand;
 import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
@@ -121,6 +122,7 @@ public final class QueueCommandMix {
                 new AdmitEarlyCommand(queue, now, 0, List.of(), List.of(new Arrival(8 + offset, 0, 9, now, 0))),
                 new AdmitEarlyCommand(queue, now, 0, List.of(), List.of(new Arrival(9 + offset, 0, 9, now, 0)))
                         .with(new AdmitEarlyCommand.Bypass(0, List.of(10L + offset))),
+                restore(queue, now, offset, any(random, RestoreQueueCommand.State.values())),
                 new AppendOnceCommand(new BatchPart(
                         offset == 0 ? side : partition,
                         now,
@@ -151,6 +153,18 @@ public final class QueueCommandMix {
                         List.of(new Arrival(offset, 0, 9, now, 0)),
                         List.of(batch.fingerprintAt(offset))),
                 List.of(new LeaseDemand(new Lease(2, 2, "w", 30_000), 1, 100, 0, true, false)));
+    }
+
+    /** Returns a command that restores a failure at the offset, and finishes the messages around it. */
+    public static RestoreQueueCommand restore(QueueId queue, long now, long offset, RestoreQueueCommand.State state) {
+        Optional<String> cause = Optional.of("REJECTED").filter(any -> state != RestoreQueueCommand.State.DELAYED);
+        return new RestoreQueueCommand(
+                queue,
+                now,
+                List.of(new RestoreQueueCommand.Failed(
+                        new Arrival(offset, offset % 3, 9, now, 0),
+                        new RestoreQueueCommand.Failure(state, 1, cause, "ü", now + 5))),
+                List.of(new RestoreQueueCommand.OffsetRange(offset, offset + 2)));
     }
 
     private static <T> T any(Random random, T[] all) {

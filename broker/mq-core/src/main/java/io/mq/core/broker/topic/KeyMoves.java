@@ -33,7 +33,8 @@ import java.util.function.Function;
  * <p>Thread-safe and non-blocking.
  */
 public final class KeyMoves {
-    private static final Criteria HAS_KEY = new Criteria(Optional.empty(), Map.of(), "", Filter.parse("key IS NOT NULL"));
+    private static final Criteria HAS_KEY =
+            new Criteria(Optional.empty(), Map.of(), "", Filter.parse("key IS NOT NULL"));
 
     /** How long the client libraries use a partition count before they ask for it again. */
     private static final Duration PARTITIONS_CACHED = Duration.ofSeconds(30);
@@ -71,23 +72,32 @@ public final class KeyMoves {
                     : CompletableFuture.completedFuture(null);
         }
         if (isCompacted) {
-            return requireNoKey(topic, stored(topic, Optional.empty(), Window.ALL),
-                    "is compacted, and more partitions would leave each moved key's value where no update or tombstone reaches it; " + NEW_TOPIC);
+            return requireNoKey(
+                    topic,
+                    stored(topic, Optional.empty(), Window.ALL),
+                    "is compacted, and more partitions would leave each moved key's value where no update or tombstone reaches it; "
+                            + NEW_TOPIC);
         }
         return requireNoProducers(topic)
-                .thenCompose(quiet -> requireNoKey(topic, scheduled(topic),
-                        "has scheduled messages with keys, which would arrive in their keys' old partitions; cancel them or let them fall due, or " + NEW_TOPIC))
+                .thenCompose(quiet -> requireNoKey(
+                        topic,
+                        scheduled(topic),
+                        "has scheduled messages with keys, which would arrive in their keys' old partitions; cancel them or let them fall due, or "
+                                + NEW_TOPIC))
                 .thenCompose(none -> shards.caughtUp())
                 .thenCompose(upToDate -> requireProcessed(topic));
     }
 
     private CompletableFuture<Void> requireNoMovedKeys(Topic topic) {
-        Optional<Instant> movedAt = topic.config().get(TopicSetting.PARTITIONS_ADDED_AT).map(Instant::ofEpochMilli);
+        Optional<Instant> movedAt =
+                topic.config().get(TopicSetting.PARTITIONS_ADDED_AT).map(Instant::ofEpochMilli);
         if (movedAt.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         Window before = new Window(Optional.empty(), movedAt, Optional.empty(), Optional.empty());
-        return requireNoKey(topic, stored(topic, Optional.empty(), before),
+        return requireNoKey(
+                topic,
+                stored(topic, Optional.empty(), before),
                 "has messages with keys from before it got more partitions at %s, and tombstones would miss them; trim the topic up to that time, or %s"
                         .formatted(movedAt.get(), NEW_TOPIC));
     }
@@ -96,13 +106,18 @@ public final class KeyMoves {
     private CompletableFuture<Void> requireNoProducers(Topic topic) {
         Optional<Instant> since = Optional.of(clock.instant().minus(PARTITIONS_CACHED));
         Window recent = new Window(since, Optional.empty(), Optional.empty(), Optional.empty());
-        return stored(topic, Optional.empty(), recent).apply("").thenCompose(page -> page.hasMatch
-                ? searches.tail(query(topic, Optional.empty(), ""), 0, QUIET).thenAccept(found -> {
-                    if (!found.hits().isEmpty()) {
-                        throw refusal(topic, "is receiving messages with keys, whose order more partitions would break; stop the producers, let every group catch up, and try again");
-                    }
-                })
-                : CompletableFuture.completedFuture(null));
+        return stored(topic, Optional.empty(), recent)
+                .apply("")
+                .thenCompose(page -> page.hasMatch
+                        ? searches.tail(query(topic, Optional.empty(), ""), 0, QUIET)
+                                .thenAccept(found -> {
+                                    if (!found.hits().isEmpty()) {
+                                        throw refusal(
+                                                topic,
+                                                "is receiving messages with keys, whose order more partitions would break; stop the producers, let every group catch up, and try again");
+                                    }
+                                })
+                        : CompletableFuture.completedFuture(null));
     }
 
     private CompletableFuture<Void> requireProcessed(Topic topic) {
@@ -111,15 +126,20 @@ public final class KeyMoves {
                 .toList();
         // The error names no group, because the caller may not have permission to see it.
         String problem = groups.isEmpty()
-                ? "has messages with keys that no group has processed yet, and more partitions would let newer ones overtake them; let a group process them, trim the topic, or " + NEW_TOPIC
+                ? "has messages with keys that no group has processed yet, and more partitions would let newer ones overtake them; let a group process them, trim the topic, or "
+                        + NEW_TOPIC
                 : "has messages with keys that a group has not finished, and more partitions would let newer ones overtake them; stop the producers, let every group catch up, and try again";
         CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
         for (int partition = 0; partition < topic.partitions(); partition++) {
             PartitionId id = topic.partition(partition);
-            long from = groups.stream().mapToLong(group -> firstUnprocessed(group, id)).min().orElse(0);
+            long from = groups.stream()
+                    .mapToLong(group -> firstUnprocessed(group, id))
+                    .min()
+                    .orElse(0);
             if (from < state.requireLog(topic, id).end()) {
                 Window rest = new Window(Optional.empty(), Optional.empty(), Optional.of(from), Optional.empty());
-                checked = checked.thenCompose(done -> requireNoKey(topic, stored(topic, Optional.of(id.partition()), rest), problem));
+                checked = checked.thenCompose(
+                        done -> requireNoKey(topic, stored(topic, Optional.of(id.partition()), rest), problem));
             }
         }
         // A queue keeps copies of the unsettled messages that retention has deleted from the log.
@@ -135,14 +155,16 @@ public final class KeyMoves {
                 .orElse(0L);
     }
 
-    private Function<String, CompletableFuture<SearchPage>> stored(Topic topic, Optional<Integer> partition, Window window) {
+    private Function<String, CompletableFuture<SearchPage>> stored(
+            Topic topic, Optional<Integer> partition, Window window) {
         return cursor -> searches.search(query(topic, partition, cursor), window, Direction.NEWEST)
                 .thenApply(found -> new SearchPage(!found.hits().isEmpty(), found.cursor()));
     }
 
     private Function<String, CompletableFuture<SearchPage>> scheduled(Topic topic) {
         Optional<Instant> any = Optional.empty();
-        return cursor -> searches.scheduled(new ScheduleQuery(topic.name(), Optional.empty(), HAS_KEY, any, any, any, any, cursor), 1, 0)
+        return cursor -> searches.scheduled(
+                        new ScheduleQuery(topic.name(), Optional.empty(), HAS_KEY, any, any, any, any, cursor), 1, 0)
                 .thenApply(found -> new SearchPage(!found.matches().isEmpty(), found.cursor()));
     }
 
@@ -150,7 +172,8 @@ public final class KeyMoves {
         return new Query(topic.name(), partition, HAS_KEY, 1, 0, cursor);
     }
 
-    private CompletableFuture<Void> requireNoKey(Topic topic, Function<String, CompletableFuture<SearchPage>> search, String problem) {
+    private CompletableFuture<Void> requireNoKey(
+            Topic topic, Function<String, CompletableFuture<SearchPage>> search, String problem) {
         CompletableFuture<SearchPage> last = search.apply("");
         for (int page = 1; page < PAGES_MAX; page++) {
             last = last.thenCompose(found -> found.hasMatch || found.cursor.isEmpty()
@@ -162,12 +185,18 @@ public final class KeyMoves {
                 throw refusal(topic, problem);
             }
             if (found.cursor.isPresent()) {
-                throw refusal(topic, "has too many waiting messages to check them for keys; let every group catch up, or " + NEW_TOPIC);
+                throw refusal(
+                        topic,
+                        "has too many waiting messages to check them for keys; let every group catch up, or "
+                                + NEW_TOPIC);
             }
         });
     }
 
     private static BrokerException refusal(Topic topic, String problem) {
-        return BrokerException.of(Reason.KEYS_WOULD_MOVE, "topic '%s' %s".formatted(topic.name(), problem), Map.of("topic", topic.name()));
+        return BrokerException.of(
+                Reason.KEYS_WOULD_MOVE,
+                "topic '%s' %s".formatted(topic.name(), problem),
+                Map.of("topic", topic.name()));
     }
 }

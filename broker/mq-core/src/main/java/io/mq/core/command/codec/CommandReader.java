@@ -45,6 +45,7 @@ import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
 import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.RestoreQueueCommand;
 import io.mq.core.command.queue.ScheduleCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.StoreDueTimesCommand;
@@ -111,6 +112,7 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case LEASE_CHOSEN -> packed(LeaseCommand.class, LeaseCommand::unpackWithChoices);
             case ADMIT_EARLY -> packed(AdmitEarlyCommand.class, AdmitEarlyCommand::unpack);
             case BYPASS_KEYS -> packed(AdmitEarlyCommand.class, AdmitEarlyCommand::unpackWithBypass);
+            case RESTORE_QUEUE -> packed(RestoreQueueCommand.class, RestoreQueueCommand::unpack);
             case APPEND_ONCE -> packed(AppendOnceCommand.class, AppendOnceCommand::unpack);
             case EXPIRE_DEDUPLICATION_IDS -> packed(ExpireIdsCommand.class, ExpireIdsCommand::unpack);
             case SETTLE -> packed(SettleCommand.class, SettleCommand::unpack);

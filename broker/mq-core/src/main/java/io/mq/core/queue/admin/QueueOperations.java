@@ -86,6 +86,10 @@ public final class QueueOperations {
                         new KeptMessages(context, context.state().requireTopic(topic), partition).read(fromOffset)));
     }
 
+    public ProgressTransfer progress(String topic, String group) {
+        return new ProgressTransfer(context, topic, group);
+    }
+
     public Triage triage(String topic, String group) {
         return new Triage(context, this, topic, group);
     }

@@ -8,6 +8,7 @@ import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
 import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.RestoreQueueCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.store.AddTieredSegmentCommand;
 import io.mq.core.command.topic.AlterTopicCommand;
@@ -64,6 +65,9 @@ public record CompactionRules(
                 .before(
                         SeekCommand.class,
                         seek -> seek.targets().forEach(target -> requireMayStart(seek.group(), target.partition())))
+                .before(
+                        RestoreQueueCommand.class,
+                        restore -> requireDense(restore.queue().partition()))
                 .before(LeaseCommand.class, lease -> requireDense(lease.queue().partition()))
                 .before(
                         SettleCommand.class,

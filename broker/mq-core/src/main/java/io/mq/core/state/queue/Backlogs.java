@@ -14,6 +14,8 @@ import io.mq.core.command.queue.CopyMessagesCommand;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
 import io.mq.core.command.queue.RedriveCommand;
+import io.mq.core.command.queue.RestoreQueueCommand;
+import io.mq.core.command.queue.RestoreQueueCommand.OffsetRange;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.command.transaction.TransactionParts.AckPart;
@@ -38,6 +40,7 @@ import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.TableChanges;
 import io.mq.core.state.topic.Catalog;
+import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -179,6 +182,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
                         AdmitEarlyCommand.class,
                         command -> change(command.queue(), command.now(), backlog -> backlog.admitEarly(command)))
                 .on(PurgeQueueCommand.class, this::purge)
+                .on(RestoreQueueCommand.class, this::restore)
                 .on(TrimCommand.class, this::trim)
                 .on(CopyMessagesCommand.class, this::copy);
     }
@@ -278,6 +282,13 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
                 command.before(),
                 logs.require(command.queue().partition()).state().end());
         return change(command.queue(), command.now(), backlog -> backlog.purge().skip(before));
+    }
+
+    private int restore(RestoreQueueCommand command) {
+        SegmentLog log = logs.require(command.queue().partition());
+        OffsetRange stored = new OffsetRange(log.start(), log.state().end());
+        return change(
+                command.queue(), command.now(), backlog -> backlog.progress().restore(command, stored));
     }
 
     private long trim(TrimCommand command) throws IOException {
