@@ -1,6 +1,7 @@
 package io.mq.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
@@ -21,14 +22,14 @@ class WarningsTest {
     final ServerFixture server = ServerFixture.with();
 
     @Test
-    void changeThatCreatesAGroupWarnsUnlessItStatesTheMode() throws IOException {
+    void changeOfAMissingGroupIsRefusedUnlessItStatesTheMode() throws IOException {
         var alter = MessageQueueServiceGrpc.getAlterConsumerGroupMethod();
 
-        assertThat(warningOf(alter, "consumer_group: 'g' settings {rate_limit: 1}"))
-                .contains("'g' did not exist");
-        assertThat(warningOf(alter, "consumer_group: 'g' settings {rate_limit: 2}"))
+        assertThatThrownBy(() -> warningOf(alter, "consumer_group: 'g' settings {rate_limit: 1}"))
+                .hasMessageContaining("'g' does not exist");
+        assertThat(warningOf(alter, "consumer_group: 'g' settings {ack_mode: QUEUE}"))
                 .isNull();
-        assertThat(warningOf(alter, "consumer_group: 'h' settings {ack_mode: QUEUE}"))
+        assertThat(warningOf(alter, "consumer_group: 'g' settings {rate_limit: 2}"))
                 .isNull();
     }
 

@@ -7,7 +7,10 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -69,6 +72,14 @@ public final class MessageLine {
     private static final Set<String> ENTRY_MEMBERS = Set.of("name", "value", "base64");
 
     private static final Pattern WHITE_SPACE = Pattern.compile("\\s");
+
+    /** Databases and {@code strftime} write the offset as +01 or +0100. */
+    private static final DateTimeFormatter TIMESTAMP = new DateTimeFormatterBuilder()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+            .parseLenient()
+            .appendOffset("+HH", "Z")
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT);
 
     /** Longer numbers are refused without parsing, which would be slow. */
     private static final int DIGITS_MAX = 100;
@@ -264,10 +275,14 @@ public final class MessageLine {
     /** Returns when a scheduled message is due. A message with an offset has already been appended to a topic. */
     public Optional<Instant> dueAt() {
         try {
-            return has("offset") ? Optional.empty() : find("dueAt").map(Instant::parse);
+            return has("offset")
+                    ? Optional.empty()
+                    : find("dueAt").map(time -> TIMESTAMP.parse(time.replace(' ', 'T'), Instant::from));
         } catch (DateTimeParseException e) {
             throw new InvalidMemberException(
-                    "dueAt", "'%.80s' is not a timestamp such as 2026-01-31T12:00:00Z".formatted(text("dueAt")));
+                    "dueAt",
+                    "'%.80s' is not a timestamp with a time zone, such as 2026-01-31T12:00:00Z"
+                            .formatted(text("dueAt")));
         }
     }
 

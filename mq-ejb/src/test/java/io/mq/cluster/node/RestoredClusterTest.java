@@ -5,12 +5,14 @@ import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static io.mq.core.error.ExpectedErrors.laggingRead;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
 import io.mq.core.backup.SnapshotJob;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.command.FeatureLevels;
@@ -63,7 +65,10 @@ class RestoredClusterTest {
         try (LocalCluster cluster = LocalCluster.withShards(shards, "n1", "n2", "n3")) {
             cluster.set("mq.retention.interval", "100ms");
             cluster.start("n1", directory.resolve("n1"));
-            publishToEachShard(cluster.node("n1").broker(), shards);
+            Broker first = cluster.node("n1").broker();
+            publishToEachShard(first, shards);
+            assertThat(publish(first, Durability.WRITTEN)).isEqualTo(Durability.FSYNCED);
+            assertThatThrownBy(() -> publish(first, Durability.REPLICATED)).hasMessageContaining("only one node");
             cluster.start("n2", directory.resolve("n2"));
             cluster.start("n3", directory.resolve("n3"));
             for (String nodeId : NODES) {
@@ -80,6 +85,10 @@ class RestoredClusterTest {
                                         .startsWith(0L, 1L)));
                 assertThat(broker.retentionHold().warning()).isPresent();
             }
+
+            await().atMost(SOON)
+                    .ignoreExceptionsMatching(clusterChange(Reason.DURABILITY_NOT_AVAILABLE))
+                    .until(() -> publish(first, Durability.REPLICATED), Durability.REPLICATED::equals);
 
             Broker joined = cluster.node("n3").broker();
             retry(joined.retentionHold()::end);
@@ -207,6 +216,14 @@ class RestoredClusterTest {
                 .forEach(partition -> retry(() -> broker.publisher()
                         .publish(new PublishRequest(
                                 "orders", OptionalInt.of(partition), record, false, Optional.empty()))));
+    }
+
+    private static Durability publish(Broker broker, Durability wanted) {
+        Record record = new Record(Optional.empty(), ByteBuffer.allocate(1), List.of());
+        return broker.publisher()
+                .publish(new PublishRequest("orders", OptionalInt.of(0), record, false, Optional.of(wanted)))
+                .join()
+                .durability();
     }
 
     private static void retry(Supplier<CompletableFuture<?>> call) {

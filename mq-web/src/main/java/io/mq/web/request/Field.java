@@ -211,7 +211,8 @@ public record Field(String name, Class<?> type, boolean isRequired, Optional<Wit
         } catch (DateTimeParseException e) {
             // Fall through: a malformed timestamp gets the same error as a timestamp that is out of range.
         }
-        throw invalid(name, "%s is not a timestamp such as %s".formatted(quoted(text), TIME));
+        String hint = text.matches(".{10}T[^ ]* \\d\\d:\\d\\d") ? "; in a URL, write + as %2B" : "";
+        throw invalid(name, "%s is not a timestamp such as %s%s".formatted(quoted(text), TIME, hint));
     }
 
     private Object constant(String text) {

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -105,6 +107,7 @@ class BatchRequestsTest extends RequestsThroughFollower {
         assertRefused(400, "{'headerList': [{'name': 'h', 'base64': 'resize'}]}", "invalid base64");
         assertRefused(400, "{'payload': '', 'ttl': '1M'}", "months or minutes");
         assertRefused(400, "{'payload': '', 'dueAt': '2026-01-31 12:00'}", "not a timestamp");
+        assertRefused(400, "{'payload': '', 'dueAt': '2026-02-31T12:00:00Z'}", "not a timestamp");
         assertRefused(400, "{'payload': '', 'dueAt': '9999-01-31T12:00:00Z'}", "366 days");
         assertRefused(400, "{'payload': '', 'payload': ''}", "more than once");
         assertRefused(400, "{'payload': '', 'partition': 1e999999999}", "non-negative integer");
@@ -196,6 +199,18 @@ class BatchRequestsTest extends RequestsThroughFollower {
             assertThat(all(member, imported)).isNotEmpty().isEqualTo(all(member, export));
         }
         assertThat(all("payload", fetch(0))).containsExactly("d");
+    }
+
+    @Test
+    void dueTimesAreReadAsOtherToolsWriteThem() {
+        String day = LocalDate.now(ZoneOffset.UTC).plusDays(9).toString();
+        for (String time : List.of("T10:00Z", " 11:00:00+01", "T15:30:00.000+0530", "T06:30:00-03:30")) {
+            batch(201, "", "{'payload': '', 'dueAt': '%s%s'}".formatted(day, time));
+        }
+
+        assertThat(all("dueAt", get(topic + "/scheduled"))).hasSize(4).containsOnly(day + "T10:00:00Z");
+        assertThat(batch(400, "?deliverAt=" + day + "T11:00:00+01:00", "{'payload': ''}"))
+                .contains("write + as %2B");
     }
 
     @Test

@@ -31,6 +31,7 @@ public final class Ambiguities {
 
     private static final Set<String> EQUALITIES = Set.of("=", "<>", "!=");
     private static final Set<String> COMPARISONS = Set.of("=", "<>", "!=", "<", "<=", ">", ">=", "BETWEEN");
+    private static final Set<String> TIMESTAMPS = Set.of("timestamp", "JMSTimestamp");
     private static final Set<String> ARITHMETIC = Set.of("+", "-", "*", "/");
 
     /** From 8 on, the octal value differs from the decimal one. */
@@ -130,6 +131,7 @@ public final class Ambiguities {
                                 .or(() -> joinedWords(i, "/"))
                                 .or(() -> nameAsValue(i))
                                 .or(() -> textAsNumber(i))
+                                .or(() -> secondsAsMillis(i))
                                 .or(() -> pathAsHeader(i))
                                 .or(() -> glob(i)))
                 .flatMap(Optional::stream)
@@ -241,6 +243,24 @@ public final class Ambiguities {
                     digits + ".0");
         }
         return Optional.empty();
+    }
+
+    /** Finds {@code timestamp > 1769860800} and {@code timestamp > 20260131}, which match every message. */
+    private Optional<Finding> secondsAsMillis(int i) {
+        boolean isTime = at(i - 2).kind() == Kind.NAME
+                && TIMESTAMPS.contains(at(i - 2).value())
+                && at(i - 1).isOneOf(COMPARISONS)
+                && !at(i - 3).isOneOf(ARITHMETIC)
+                && !at(i + 1).isOneOf(ARITHMETIC);
+        if (!isTime || at(i).kind() != Kind.NUMBER || !at(i).value().matches("\\d{8,10}")) {
+            return Optional.empty();
+        }
+        return finding(
+                i,
+                i,
+                "%s as a time in 1970; write the time of the append in milliseconds, with 13 digits%s"
+                        .formatted(at(i).value(), isSearch ? ", or $.timestamp for a JSON field" : ""),
+                "(" + at(i).value() + ")");
     }
 
     /** Finds {@code $.total}, {@code payload.total} and {@code header.region}, except in a search, which reads JSON. */

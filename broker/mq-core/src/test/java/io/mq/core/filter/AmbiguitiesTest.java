@@ -50,6 +50,7 @@ class AmbiguitiesTest {
             a = 010                   | write '010' in single quotes | a = 8
             a IN (1, 010)             | or 10 for a number           | a IN (1, 8)
             a = 8F                    | write '8F' in single quotes  | a = 8.0
+            timestamp < 1769860800    | in milliseconds              | timestamp < (1769860800)
             $.a = 1                   | only a search reads          | "$.a" = 1
             payload.a = 1             | only a search reads          | "payload.a" = 1
             headers.a = 1             | leave out the prefix         | "headers.a" = 1
@@ -79,6 +80,7 @@ class AmbiguitiesTest {
                 "n BETWEEN-5 and-1",
                 "month = 07 OR n = 007 OR n = 010.5 OR n = 0x1F OR n = 5L",
                 "a < b AND +a = b AND a = b + 1 AND a + 1 = b AND attempt = last AND a > \"b-c\"",
+                "timestamp > 1769860800000 OR timestamp > 1769860800 * 1000 OR timestamp > 0",
                 "'eu' = region AND urgent = TRUE",
                 "a LIKE '%*' OR a LIKE 'a*' ESCAPE '!'",
                 "jms:a = b AND zip = 01234 AND n = 5-3 AND f = 2f"

@@ -214,18 +214,13 @@ public final class BulkPublish {
                                 duplicate.ifPresent(published -> stored.put(first, new Stored(published, count)));
                                 return duplicate.isPresent()
                                         ? CompletableFuture.completedFuture(null)
-                                        : append(first).thenComposeAsync(done -> appendRestOrRefuse(), executor);
+                                        : append(first).thenComposeAsync(done -> appendRestUnlessFailed(), executor);
                             },
                             executor);
         }
 
-        private CompletableFuture<Void> appendRestOrRefuse() {
-            if (failures.isEmpty()) {
-                return appendRest();
-            }
-            BrokerException unsent = BrokerException.of(Reason.BROKER_BUSY, "the first message is not confirmed");
-            parts.values().forEach(part -> failures.put(part.number(), unsent));
-            return CompletableFuture.completedFuture(null);
+        private CompletableFuture<Void> appendRestUnlessFailed() {
+            return failures.isEmpty() ? appendRest() : CompletableFuture.failedFuture(failures.get(0));
         }
 
         CompletableFuture<Void> appendRest() {
