@@ -317,8 +317,8 @@ class BusyKeysTest extends QueueFixture {
                 .seek(new SeekRequest(GROUP, TOPIC, OptionalInt.empty(), StartPosition.EARLIEST, false))
                 .join();
 
-        settle(receive(1), Action.PARK);
         assertKeysInOrder(processAll(), 100);
+        assertThat(explain(0).state()).isEqualTo(DeliveryState.PARKED);
     }
 
     @Test

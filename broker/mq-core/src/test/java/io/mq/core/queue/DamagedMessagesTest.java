@@ -450,6 +450,14 @@ class DamagedMessagesTest extends QueueFixture {
     }
 
     @Test
+    void skipOfARangeCountsAllItsMessages() throws IOException {
+        parkRange(500);
+
+        assertThat(skip(0)).isEqualTo(500);
+        assertThat(statistics().count(DeliveryState.SKIPPED)).isEqualTo(500);
+    }
+
+    @Test
     void discardOfARangeTakesOnlyTheMessagesThatWereCounted() throws IOException {
         parkRange(500);
 

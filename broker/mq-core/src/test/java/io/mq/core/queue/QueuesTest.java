@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.core.broker.group.SeekRequest;
-import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
@@ -288,23 +286,6 @@ class QueuesTest extends QueueFixture {
                                 .contains("mq.queues.state-bytes-max"));
         held.forEach(messages -> settle(messages, Action.ACK));
         await().until(() -> !receive(1).isEmpty());
-    }
-
-    @Test
-    void seekEndsLeasesSkipsEarlierMessagesAndRedeliversLaterOnes() {
-        publish(4, i -> record("m" + i));
-        List<LeasedMessage> before = receive(4);
-        settle(before.subList(3, 4), Action.ACK);
-
-        fixture.broker()
-                .groups()
-                .seek(new SeekRequest(GROUP, TOPIC, OptionalInt.empty(), new StartPosition.AtOffset(2), false))
-                .join();
-
-        assertThat(settle(before, Action.ACK))
-                .allMatch(result -> result.failure().isPresent());
-        assertThat(texts(receive(4))).containsExactly("m2", "m3");
-        assertThat(explain(1).state()).isEqualTo(DeliveryState.SKIPPED);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.mq.core.access.User;
 import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.command.access.PutAccessEntryCommand;
+import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
@@ -255,8 +256,46 @@ final class Administrator {
         group.rewound();
     }
 
-    void seek(ModelGroup group, OptionalInt partition, StartPosition to, Reason... accepted) {
-        world.insist(
+    /** Replays one partition of a queue group from its start or from one of its messages, or skips the backlog. */
+    void seekQueue(ModelGroup group) {
+        if (scenario.chance(20)) {
+            seek(group, OptionalInt.empty(), StartPosition.LATEST);
+            group.purged();
+            return;
+        }
+        int partition = scenario.anyOf(
+                        IntStream.range(0, group.topic().partitions()).boxed().toList())
+                .orElseThrow();
+        StartPosition to = scenario.anyOf(group.topic().messagesOf(partition).toList())
+                .filter(message -> message.isRetained() && message.offset() >= 0 && scenario.chance(70))
+                .<StartPosition>map(message -> new StartPosition.AtOffset(message.offset()))
+                .orElse(StartPosition.EARLIEST);
+        // Retention can move the start between two attempts, of which the first may have been applied too.
+        long fromMin = to instanceof StartPosition.AtOffset at ? at.offset() : startOf(group, partition);
+        List<Sought> sought = seek(group, OptionalInt.of(partition), to, Reason.OFFSET_OUT_OF_RANGE);
+        group.replayed(
+                partition,
+                fromMin,
+                sought == null ? Long.MAX_VALUE : sought.get(0).offset());
+    }
+
+    private long startOf(ModelGroup group, int partition) {
+        return world.insist(
+                        "find the start of " + group,
+                        broker -> broker.groups()
+                                .seek(new SeekRequest(
+                                        group.name(),
+                                        group.topic().name(),
+                                        OptionalInt.of(partition),
+                                        StartPosition.EARLIEST,
+                                        true)))
+                .get(0)
+                .offset();
+    }
+
+    /** Returns null if the seek has failed for an accepted reason. */
+    List<Sought> seek(ModelGroup group, OptionalInt partition, StartPosition to, Reason... accepted) {
+        return world.insist(
                 "seek " + group + " " + partition + " to " + to,
                 broker -> broker.groups()
                         .seek(new SeekRequest(group.name(), group.topic().name(), partition, to, false)),

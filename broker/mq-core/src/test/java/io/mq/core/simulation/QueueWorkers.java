@@ -2,6 +2,7 @@ package io.mq.core.simulation;
 
 import io.mq.batch.Record;
 import io.mq.core.backlog.Cause;
+import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.command.queue.RestoreQueueCommand.OffsetRange;
 import io.mq.core.command.queue.RestoreQueueCommand.State;
 import io.mq.core.delivery.StartPosition;
@@ -41,7 +42,7 @@ final class QueueWorkers {
      * @param endMillisMin a lower bound of the lease's end
      */
     record Lease(ModelGroup group, ModelMessage message, String token, int seeks, int call, long endMillisMin) {
-        /** A seek ends all leases, also those that a prepared transaction holds. */
+        /** A replay may end a lease, even if a prepared transaction holds it. */
         boolean isAfterLastSeek() {
             return seeks == group.seeks();
         }
@@ -244,6 +245,41 @@ final class QueueWorkers {
                 broker -> broker.queues()
                         .operations()
                         .redrive(group.topic().name(), group.name(), RedriveRequest.of(RedriveRequest.Action.START)));
+    }
+
+    /** Checks that another redrive does not resume a stopped one. */
+    void redriveBesideAStoppedJob(ModelGroup group) {
+        settleAll(receive(group, 4), Action.PARK);
+        world.sleep(1);
+        group.redriven();
+        control(group, new RedriveRequest(RedriveRequest.Action.START, List.of(), 1));
+        Reply<RedriveProgress> stopped = control(group, RedriveRequest.of(RedriveRequest.Action.STOP));
+        settleAll(receive(group, 3), Action.PARK);
+        group.redriven();
+        Reply<RedriveProgress> beside =
+                control(group, new RedriveRequest(RedriveRequest.Action.START, List.of(), scenario.oneOf(1, 1000)));
+        if (stopped.isOk() && beside.isOk() && stopped.value().remaining() > 0) {
+            // Retention or damage may have ended the stopped job meanwhile, and a new one would then be running.
+            Violation.require(
+                    beside.value().state() != RedriveProgress.State.RUNNING
+                            || beside.value().redriven() + beside.value().remaining() <= 3,
+                    "a stopped redrive was resumed",
+                    beside);
+        }
+        RedriveRequest cancel = RedriveRequest.of(RedriveRequest.Action.CANCEL);
+        world.insist(
+                "cancel the redrive of " + group,
+                broker -> broker.queues().operations().redrive(group.topic().name(), group.name(), cancel));
+    }
+
+    private void settleAll(List<Lease> leases, Action action) {
+        leases.forEach(lease -> settle(List.of(lease), action));
+    }
+
+    private Reply<RedriveProgress> control(ModelGroup group, RedriveRequest request) {
+        return world.call(
+                request + " for " + group,
+                broker -> broker.queues().operations().redrive(group.topic().name(), group.name(), request));
     }
 
     /** Restores a waiting message as finished or dead. */

@@ -178,6 +178,7 @@ public final class Simulation {
         add(4, workers::settleHeld, Feature.QUEUE_GROUPS);
         add(1, onGroup(true, new LongJobs(world, workers, this::reconnect)::run), Feature.QUEUE_GROUPS);
         add(3, onGroup(true, workers::redrive), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
+        add(2, onGroup(true, workers::redriveBesideAStoppedJob), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
         add(3, onGroup(true, workers::triage), Feature.QUEUE_GROUPS, Feature.DEAD_LETTERS);
         add(5, transactions::transact, Feature.TRANSACTIONS);
         add(4, transactions::prepare, Feature.TRANSACTIONS);
@@ -192,7 +193,7 @@ public final class Simulation {
         add(3, onGroup(scenario.chance(70), controls::change), Feature.GROUP_CONTROLS);
         add(1, onTopic(administrator::trim), Feature.PURGE);
         add(1, onGroup(true, thenRestart(administrator::purge)), Feature.PURGE);
-        add(1, onGroup(true, thenRestart(administrator::rewind)), Feature.PURGE);
+        add(2, onGroup(true, thenRestart(administrator::seekQueue)), Feature.PURGE);
         add(1, onGroup(false, thenRestart(administrator::rewind)), Feature.LOG_GROUPS);
         add(1, onTopic(administrator::replaceTopic), Feature.DELETE_TOPICS_AND_GROUPS);
         add(1, onTopic(administrator::deleteDeadLetters), Feature.DELETE_TOPICS_AND_GROUPS);

@@ -31,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The administrative operations on a queue group's messages. Each call sees every change that any node acknowledged
@@ -148,17 +149,29 @@ public final class QueueOperations {
         Bounds.require("messages", messages.size(), 1, QueueContext.MESSAGES_MAX);
         return context.upToDate(group, topicName)
                 .thenCompose(topic -> QueueContext.all(byPartition(topic, messages).entrySet().stream()
-                        .map(each -> context.settle(
-                                topic,
-                                new QueueId(group, each.getKey()),
-                                each.getValue().stream()
-                                        .map(offset -> new MessageSettlement(offset, 0, action))
-                                        .toList()))
+                        .map(each -> settle(topic, new QueueId(group, each.getKey()), each.getValue(), action))
                         .toList()))
-                .thenApply(states -> (int) states.stream()
-                        .flatMap(List::stream)
-                        .filter(Optional::isPresent)
-                        .count());
+                .thenApply(counts -> Triage.saturated(
+                        counts.stream().mapToLong(Long::longValue).sum()));
+    }
+
+    /** Returns the number of changed messages. The first offset of an unreadable range stands for all of its messages. */
+    private CompletableFuture<Long> settle(Topic topic, QueueId queue, List<Long> offsets, SettlementAction action) {
+        Optional<Backlog> backlog =
+                context.state().backlog(queue.group(), topic, queue.partition().partition());
+        List<Long> counts = offsets.stream()
+                .map(offset -> backlog.flatMap(found -> found.find(offset))
+                        .map(Item::count)
+                        .orElse(1L))
+                .toList();
+        List<MessageSettlement> settlements = offsets.stream()
+                .map(offset -> new MessageSettlement(offset, 0, action))
+                .toList();
+        return context.settle(topic, queue, settlements)
+                .thenApply(states -> IntStream.range(0, states.size())
+                        .filter(i -> states.get(i).isPresent())
+                        .mapToLong(counts::get)
+                        .sum());
     }
 
     private static Map<PartitionId, List<Long>> byPartition(Topic topic, List<MessagePlace> messages) {

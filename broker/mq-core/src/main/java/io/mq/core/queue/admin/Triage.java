@@ -180,7 +180,7 @@ public final class Triage {
         return saturated(matches.stream().mapToLong(Match::count).sum());
     }
 
-    private static int saturated(long count) {
+    static int saturated(long count) {
         return (int) Math.min(count, Integer.MAX_VALUE);
     }
 

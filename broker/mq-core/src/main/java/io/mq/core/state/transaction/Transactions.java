@@ -38,7 +38,7 @@ import java.util.function.UnaryOperator;
  * The {@linkplain TransactionRow rows} of a shard's unfinished transactions. {@code TransactionHandlers} applies their
  * commands. Modified only by the state machine thread; any thread may read.
  *
- * <p>When a topic or group is deleted, or a group seeks, the affected parts are dropped from the prepared rows. The
+ * <p>When a topic or group is deleted, or a log group seeks, the affected parts are dropped from the prepared rows. The
  * result is the same as if those transactions had been decided just before, so their commits cannot fail.
  */
 public final class Transactions implements StatePart {

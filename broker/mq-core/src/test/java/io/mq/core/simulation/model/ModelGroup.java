@@ -18,6 +18,12 @@ public final class ModelGroup {
         private boolean mayBeDroppedBeforeSeek;
         private boolean mayBeRejected;
 
+        /** Whether the queue may hold a damaged copy, which a replay does not replace. */
+        private boolean mayHaveLostCopy;
+
+        /** Whether the message may have stayed in the queue during a replay, ahead of the earlier ones of its key. */
+        private boolean mayHaveStayed;
+
         /** When an ack or commit was confirmed. */
         private long doneStamp = NEVER;
 
@@ -68,6 +74,7 @@ public final class ModelGroup {
     /** Checks that a message does not overtake one with its key, except for those of the same response. */
     public void checkKeyOrder(ModelMessage message, List<ModelMessage> response) {
         unfinishedBefore(message)
+                .filter(earlier -> !status(message).mayHaveStayed)
                 .forEach(earlier -> Violation.require(
                         response.contains(earlier) || earlier.mayBeDamaged || earlier.mayBeHidden,
                         "a key is out of order",
@@ -148,7 +155,7 @@ public final class ModelGroup {
         topic.messages().filter(message -> message.mayBeAppended).forEach(this::mayHaveDropped);
     }
 
-    /** Records a confirmed seek to the oldest message. */
+    /** Records a confirmed seek of a log group to the oldest message. */
     public void rewound() {
         seeks++;
         topic.applyRules();
@@ -157,6 +164,28 @@ public final class ModelGroup {
             status.mayBeDroppedBeforeSeek = status.mayBeDropped;
             status.mayBeDropped = false;
         }
+    }
+
+    /** Records a queue's confirmed replay from an offset within bounds. The group is still owed what lies before it. */
+    public void replayed(int partition, long fromMin, long fromMax) {
+        seeks++;
+        topic.applyRules();
+        blockers.keySet().removeIf(blocked -> blocked.partition == partition);
+        topic.messagesOf(partition)
+                .filter(message -> message.offset == ModelMessage.NO_OFFSET || message.offset >= fromMin)
+                .forEach(message -> replayed(message, message.offset >= fromMax));
+    }
+
+    private void replayed(ModelMessage message, boolean isCertain) {
+        Status status = status(message);
+        status.mayHaveStayed = status.mayHaveStayed
+                || (status.doneStamp == NEVER
+                        && (status.deliveries + failedReceives > 0 || message.mayBeDeleted || message.mayBeDamaged));
+        status.doneStamp = NEVER;
+        status.keptStamp = NEVER;
+        status.deadStamp = status.mayBeDropped ? NEVER : status.deadStamp;
+        status.mayBeDroppedBeforeSeek |= status.mayBeDropped;
+        status.mayBeDropped &= !isCertain || status.mayHaveLostCopy;
     }
 
     public int seeks() {
@@ -175,14 +204,19 @@ public final class ModelGroup {
 
     /** Records that dead letters were deleted or damaged. */
     public void mayHaveLostDeadLetters() {
-        topic.messages().filter(this::mayBeDead).forEach(this::mayHaveDropped);
+        topic.messages().filter(this::mayBeDead).forEach(this::mayHaveLostCopy);
     }
 
     /** Records damage to the side log that has a partition's edited messages and those kept beyond retention. */
     public void mayHaveLostCopies(int partition) {
         topic.messagesOf(partition)
                 .filter(message -> message.mayBeDeleted || status(message).deliveries + failedReceives > 0)
-                .forEach(this::mayHaveDropped);
+                .forEach(this::mayHaveLostCopy);
+    }
+
+    private void mayHaveLostCopy(ModelMessage message) {
+        mayHaveDropped(message);
+        status(message).mayHaveLostCopy = true;
     }
 
     private boolean mayBeDead(ModelMessage message) {
