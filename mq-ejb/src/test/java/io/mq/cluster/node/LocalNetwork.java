@@ -143,7 +143,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
                 FeatureLevels.FIRST,
                 FeatureLevels.FIRST,
                 node.masterKeys(),
-                node.kafka());
+                node.kafka(),
+                node.replicationFactor());
     }
 
     CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout) {

@@ -48,6 +48,14 @@ sealed interface BootstrapDecision {
                                         node.cluster().orElseThrow()));
             }
         }
+        Optional<NodeInfo> rival = present.stream()
+                .filter(node -> node.hasData() && !node.nodeId().equals(self.nodeId()))
+                .findFirst();
+        if (members.isEmpty() && self.hasData() && rival.isPresent()) {
+            return new Wait(
+                    "this node and node %s have each run on their own, and a cluster can begin with the data of only one node; start the others with empty data directories"
+                            .formatted(rival.get().nodeId()));
+        }
         if (members.isEmpty()
                 && self.hasData()
                 && self.shards() > 1

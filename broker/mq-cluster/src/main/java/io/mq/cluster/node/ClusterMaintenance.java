@@ -73,6 +73,7 @@ final class ClusterMaintenance {
 
     private volatile String problem = "";
     private volatile String snapshotProblem = "";
+    private volatile Optional<String> otherCluster = Optional.empty();
     private volatile int presentNodes;
     private volatile boolean isKeepingUp = true;
 
@@ -224,6 +225,7 @@ final class ClusterMaintenance {
             // join those groups.
             announce(self.withCluster(current.cluster()));
         }
+        reportOtherCluster(current, present);
         connector.updateAddresses(members);
         List<PeerStates.Sample> others = peerStates.poll(self, members, disk);
         if (removal.isRemoved() && !RemovalDetector.isStillNeeded(self, members, others)) {
@@ -231,6 +233,22 @@ final class ClusterMaintenance {
         } else {
             participate(current, members, others, disk);
         }
+    }
+
+    /** Nodes with data that start before they find each other form a cluster each, and clients could use both. */
+    private void reportOtherCluster(ClusterIdentity current, List<NodeInfo> present) {
+        Optional<String> found = present.stream()
+                .filter(node -> node.cluster().isPresent() && !node.isIn(current.cluster()))
+                .map(NodeInfo::nodeId)
+                .sorted()
+                .findFirst()
+                .map(
+                        "node '%s' belongs to another cluster, so it has other messages than this node; save those that you need from one of the two clusters, and start its nodes with empty data directories or other seeds"
+                                ::formatted);
+        if (!found.equals(otherCluster)) {
+            found.ifPresent(text -> LOG.log(Level.WARNING, text));
+        }
+        otherCluster = found;
     }
 
     private void participate(
@@ -394,11 +412,11 @@ final class ClusterMaintenance {
                 .toList();
     }
 
-    /** Returns the problems of whole shards, which leave this node ready. */
+    /** Returns the problems of whole shards or the cluster, which leave this node ready. */
     List<String> shardProblems() {
         return Stream.concat(
                         shards.stream().flatMap(shard -> shard.monitor().replication().report().problem().stream()),
-                        diagnosis.problem().stream())
+                        Stream.concat(diagnosis.problem().stream(), otherCluster.stream()))
                 .toList();
     }
 

@@ -207,7 +207,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 FeatureLevels.NEWEST,
                 FeatureLevels.FIRST,
                 masterKeys,
-                Optional.empty());
+                Optional.empty(),
+                config.replicationFactor());
     }
 
     @Override

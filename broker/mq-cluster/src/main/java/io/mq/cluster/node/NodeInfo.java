@@ -25,6 +25,7 @@ import java.util.UUID;
  * @param reachedLevel the cluster's feature level, as known to the node
  * @param masterKeys the ids of the node's master keys
  * @param kafka the advertised address of the node's Kafka listener; empty while none is open
+ * @param replicationFactor the number of voters per shard that the node is configured with; 0 from older versions
  */
 public record NodeInfo(
         NodeAddresses addresses,
@@ -39,7 +40,8 @@ public record NodeInfo(
         int knownLevel,
         int reachedLevel,
         Set<Long> masterKeys,
-        Optional<HostAndPort> kafka) {
+        Optional<HostAndPort> kafka,
+        int replicationFactor) {
 
     public String nodeId() {
         return addresses.nodeId();
@@ -81,7 +83,8 @@ public record NodeInfo(
                 knownLevel,
                 reachedLevel,
                 masterKeys,
-                kafka);
+                kafka,
+                replicationFactor);
     }
 
     NodeInfo withDraining(boolean draining) {
@@ -114,7 +117,8 @@ public record NodeInfo(
                 knownLevel,
                 reached,
                 masterKeys,
-                kafkaAddress);
+                kafkaAddress,
+                replicationFactor);
     }
 
     public byte[] encoded() {
@@ -140,6 +144,7 @@ public record NodeInfo(
             out.writeUTF(addresses.zone());
             out.writeUTF(kafka.map(HostAndPort::host).orElse(""));
             out.writeInt(kafka.map(HostAndPort::port).orElse(0));
+            out.writeInt(replicationFactor);
         });
     }
 
@@ -159,13 +164,14 @@ public record NodeInfo(
         int knownLevel = levelFrom(in);
         int reachedLevel = levelFrom(in);
         Set<Long> masterKeys = masterKeysFrom(in);
-        // Older versions do not send the TLS flag, the zone or the Kafka address.
+        // Older versions do not send the TLS flag, the zone, the Kafka address or the replication factor.
         boolean takesTls = in.available() > 0 && in.readBoolean();
         String zone = in.available() > 0 ? in.readUTF() : "";
         Optional<HostAndPort> kafka = Optional.empty();
         if (in.available() > 0) {
             kafka = Optional.of(new HostAndPort(in.readUTF(), in.readInt())).filter(address -> address.port() > 0);
         }
+        int replicationFactor = in.available() > 0 ? in.readInt() : 0;
         return new NodeInfo(
                 new NodeAddresses(nodeId, grpc, http, takesTls, zone),
                 peerId,
@@ -179,7 +185,8 @@ public record NodeInfo(
                 knownLevel,
                 reachedLevel,
                 masterKeys,
-                kafka);
+                kafka,
+                replicationFactor);
     }
 
     /** Reads a feature level. Old nodes do not send this field, so a missing field means the first level. */

@@ -110,11 +110,12 @@ final class VoterCoordinator {
         Set<String> failing = inAnyShard(Findings::failing);
         Set<String> working = peersOf(present, node -> !failing.contains(node.peerId()));
         Set<String> eligible = peersOf(present, node -> node.mayLead() && working.contains(node.peerId()));
+        // The highest setting counts, or a coordinator that was added without it would demote voters.
+        int factor = present.stream().mapToInt(NodeInfo::replicationFactor).reduce(replicationFactor, Math::max);
         List<VoterChange> replacements = new ArrayList<>();
         findings.forEach((shard, found) -> {
             if (!found.replaceable().isEmpty() && leads(self, shards.get(shard))) {
-                VoterPlacement.propose(replicationFactor, zones, working, eligible, found.replaceable(), settled)
-                        .stream()
+                VoterPlacement.propose(factor, zones, working, eligible, found.replaceable(), settled).stream()
                         .filter(change -> change.shard().equals(shard))
                         .forEach(replacements::add);
             }
@@ -123,11 +124,10 @@ final class VoterCoordinator {
             return replacements;
         }
         Set<String> proven = new TreeSet<>(eligible);
-        if (settled.stream().allMatch(shard -> shard.voters().size() >= replicationFactor)) {
+        if (settled.stream().allMatch(shard -> shard.voters().size() >= factor)) {
             proven.removeAll(inAnyShard(Findings::onProbation));
         }
-        return VoterPlacement.propose(
-                replicationFactor, zones, working, proven, longUnreachable(nanoClock.getAsLong()), settled);
+        return VoterPlacement.propose(factor, zones, working, proven, longUnreachable(nanoClock.getAsLong()), settled);
     }
 
     private static boolean leads(String nodeId, ShardStatus shard) {

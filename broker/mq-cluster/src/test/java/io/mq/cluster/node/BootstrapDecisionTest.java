@@ -35,7 +35,8 @@ class BootstrapDecisionTest {
                 FeatureLevels.NEWEST,
                 FeatureLevels.FIRST,
                 node.masterKeys(),
-                node.kafka());
+                node.kafka(),
+                node.replicationFactor());
     }
 
     private static ClusterConfig listed() {
@@ -105,6 +106,15 @@ class BootstrapDecisionTest {
         for (ClusterConfig config : List.of(listed(), named())) {
             assertThat(forming(List.of(A, B, holder), config)).containsExactly(holder);
             assertWaits(BootstrapDecision.of(A, List.of(A, B, holder), 0, config), "node c is about to form");
+        }
+    }
+
+    @Test
+    void twoNodesWithDataDoNotFormAClusterEach() {
+        List<NodeInfo> present = List.of(withData(A), B, withData(C));
+        for (ClusterConfig config : List.of(listed(), named())) {
+            assertThat(forming(present, config)).isEmpty();
+            assertWaits(BootstrapDecision.of(withData(A), present, 0, config), "and node c have each run on their own");
         }
     }
 

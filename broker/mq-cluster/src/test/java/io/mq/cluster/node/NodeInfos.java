@@ -41,11 +41,20 @@ public final class NodeInfos {
         return of(nodeId, false, shards, FeatureLevels.NEWEST, FeatureLevels.FIRST);
     }
 
+    static NodeInfo withReplicationFactor(String nodeId, int factor) {
+        return of(nodeId, false, 1, FeatureLevels.NEWEST, FeatureLevels.FIRST, factor);
+    }
+
     static NodeInfo restored(String nodeId, int shards) {
         return of(nodeId, true, shards, FeatureLevels.NEWEST, FeatureLevels.FIRST);
     }
 
     private static NodeInfo of(String nodeId, boolean hasData, int shards, int knownLevel, int reachedLevel) {
+        return of(nodeId, hasData, shards, knownLevel, reachedLevel, 0);
+    }
+
+    private static NodeInfo of(
+            String nodeId, boolean hasData, int shards, int knownLevel, int reachedLevel, int replicationFactor) {
         return new NodeInfo(
                 new NodeAddresses(nodeId, "grpc", "http"),
                 nodeId + ".1",
@@ -59,6 +68,7 @@ public final class NodeInfos {
                 knownLevel,
                 reachedLevel,
                 Set.of(),
-                Optional.empty());
+                Optional.empty(),
+                replicationFactor);
     }
 }

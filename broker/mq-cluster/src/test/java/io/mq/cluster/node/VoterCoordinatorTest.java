@@ -123,6 +123,20 @@ class VoterCoordinatorTest {
         assertThat(asked).containsExactly("n2 ChangeVoters[shard=0, promoted=Optional[n4.1], demoted=Optional.empty]");
     }
 
+    @Test
+    void votersAreDemotedOnlyOnceNoNodeHasAHigherReplicationFactor() throws IOException {
+        Map<String, ShardStatus> fiveVoters = shard(Set.of("n1.1", "n2.1", "n3.1", "n4.1", "n5.1"), Set.of());
+        List<NodeInfo> present = new ArrayList<>(nodes("n1", "n2", "n3", "n4"));
+        present.add(NodeInfo.decode(NodeInfos.withReplicationFactor("n5", 5).encoded()));
+
+        coordinator.step("n1", present, fiveVoters);
+        assertThat(asked).isEmpty();
+
+        present.set(4, NodeInfos.withReplicationFactor("n5", 3));
+        coordinator.step("n1", present, fiveVoters);
+        assertThat(asked).singleElement().asString().contains("promoted=Optional.empty, demoted=Optional[n");
+    }
+
     /** Returns the nodes n1, n2 and so on, as another node receives their announcements. */
     private static List<NodeInfo> inZones(String... zones) throws IOException {
         List<NodeInfo> nodes = new ArrayList<>();
@@ -142,7 +156,8 @@ class VoterCoordinatorTest {
                     1,
                     1,
                     Set.of(),
-                    Optional.empty());
+                    Optional.empty(),
+                    0);
             nodes.add(NodeInfo.decode(node.encoded()));
         }
         return nodes;
@@ -151,8 +166,8 @@ class VoterCoordinatorTest {
     @Test
     void nodeOfOlderVersionHasNoZone() throws IOException {
         byte[] bytes = inZones("a").get(0).encoded();
-        int kafkaBytes = Short.BYTES + Integer.BYTES;
-        byte[] older = Arrays.copyOf(bytes, bytes.length - kafkaBytes - Short.BYTES - "a".length());
+        int laterBytes = Short.BYTES + 2 * Integer.BYTES;
+        byte[] older = Arrays.copyOf(bytes, bytes.length - laterBytes - Short.BYTES - "a".length());
         assertThat(NodeInfo.decode(older)).isEqualTo(inZones("").get(0));
     }
 
