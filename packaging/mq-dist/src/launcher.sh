@@ -136,8 +136,9 @@ server() {
         # shellcheck disable=SC2086 # The options are several words.
         exec "$java" "@$jvm_options" $sizing -jar "$server_jar" "$@"
     fi
+    # A node must not outlive the threads that an OutOfMemoryError has ended, whatever else is replaced.
     # shellcheck disable=SC2086 # The options are several words.
-    exec "$java" $MQ_JAVA_OPTS -jar "$server_jar" "$@"
+    exec "$java" -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash $MQ_JAVA_OPTS -jar "$server_jar" "$@"
 }
 
 secure() {

@@ -59,4 +59,25 @@ class DebianScriptsIT {
         assertThat(debian.script("postrm purge")).contains("purge mq.service", "are kept");
         assertThat(data).exists();
     }
+
+    @Test
+    void purgeKeepsOnlySettingsThatHoldAMasterKey() throws IOException {
+        Path settings = Files.createDirectories(root.resolve("etc/mq")).resolve("mq.properties");
+        Path kept = settings.resolveSibling("mq.properties.removed");
+        Files.writeString(
+                settings,
+                "#mq.encryption.master-key = 00\nmq.encryption.master-key =\nmq.encryption.master-key-file = /key\n");
+        debian.script("postrm remove");
+        assertThat(kept).doesNotExist();
+
+        Files.writeString(settings, "mq.encryption.master-key = 5a5a\n");
+        debian.script("postrm remove");
+        debian.script("postinst configure");
+        assertThat(kept).as("after a reinstallation").doesNotExist();
+
+        debian.script("postrm remove");
+        Files.delete(settings);
+        assertThat(debian.script("postrm purge")).contains("The master key is kept");
+        assertThat(kept).content().contains("5a5a");
+    }
 }

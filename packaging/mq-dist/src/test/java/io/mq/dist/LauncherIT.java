@@ -76,7 +76,8 @@ class LauncherIT {
         Files.writeString(home.resolve("etc/mq/jvm.options"), file + "\n");
 
         assertThat(shell.run("usr/bin/mq server")).contains("/jvm.options|" + added + "-jar|");
-        assertThat(shell.run("MQ_JAVA_OPTS=-Xmx1g usr/bin/mq server")).contains("/data|-Xmx1g|-jar|");
+        assertThat(shell.run("MQ_JAVA_OPTS=-Xmx1g usr/bin/mq server"))
+                .contains("/data|-XX:+CrashOnOutOfMemoryError|-XX:-CreateCoredumpOnCrash|-Xmx1g|-jar|");
     }
 
     @ParameterizedTest
@@ -110,6 +111,31 @@ class LauncherIT {
         assertThat(shell.run(entrypoint + "publish t 'a b'")).endsWith("/mq-cli.jar|publish|t|a b|");
         assertThat(shell.run(entrypoint + "mq status")).endsWith("/mq-cli.jar|status|");
         assertThat(shell.runExpectingFailure(entrypoint + "bench")).contains("the image leaves out mq bench");
+    }
+
+    @Test
+    void containerPrefersTheDataDirectoryOfASettingsFileToItsDefault() throws IOException {
+        shell.run("""
+                mkdir -p opt/mq/lib var/lib/mq/data
+                cp -R "$CHECKOUT/packaging/container/bin" opt/mq
+                cp usr/share/mq/lib/launcher.sh opt/mq/lib
+                echo 'mq.data-dir = /volume' >own.properties
+                """);
+        Path standard = home.toRealPath().resolve("var/lib/mq/data");
+        shell.export("MQ_DATA_DIR", standard);
+
+        assertThat(shell.run("opt/mq/bin/mq server --config etc/mq/mq.properties"))
+                .startsWith("data=" + standard);
+        assertThat(shell.run("opt/mq/bin/mq server --config own.properties")).startsWith("data=|");
+        assertThat(shell.run("MQ_CONFIG=own.properties opt/mq/bin/mq inspect")).startsWith("data=|");
+        assertThat(shell.run("MQ_DATA_DIR=/chosen opt/mq/bin/mq server --config=own.properties"))
+                .startsWith("data=/chosen|");
+
+        Files.createFile(standard.resolve("node.properties"));
+        assertThat(shell.runExpectingFailure("opt/mq/bin/mq server --config=own.properties"))
+                .contains("has a node's data");
+        assertThat(shell.run("opt/mq/bin/mq server --config=own.properties --data-dir d"))
+                .endsWith("|--data-dir|d|");
     }
 
     @ParameterizedTest
