@@ -195,6 +195,8 @@ final class Transitions {
             case CANCEL -> slot.status != Status.LEASED && !slot.status.isDead();
             case DISCARD_DEAD -> slot.status.isDead();
             case DISCARD_PARKED -> slot.status == Status.PARKED;
+            case DISCARD_DEAD_IN_BULK -> slot.status.isDead() && !slot.isSelected();
+            case DISCARD_PARKED_IN_BULK -> slot.status == Status.PARKED && !slot.isSelected() && !slot.isRange();
         };
     }
 
@@ -212,7 +214,8 @@ final class Transitions {
             case FILTER -> end(slot, DeliveryState.FILTERED);
             case MISS -> end(slot, DeliveryState.REMOVED);
             case FREE -> slot.attributes().cause().isPresent() ? requeue(slot) : free(slot);
-            case SKIP, CANCEL, DISCARD_DEAD, DISCARD_PARKED -> end(slot, DeliveryState.SKIPPED);
+            case SKIP, CANCEL, DISCARD_DEAD, DISCARD_PARKED, DISCARD_DEAD_IN_BULK, DISCARD_PARKED_IN_BULK ->
+                end(slot, DeliveryState.SKIPPED);
         };
     }
 

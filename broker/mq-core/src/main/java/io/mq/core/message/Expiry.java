@@ -67,6 +67,28 @@ public final class Expiry {
                 new Record.Header(HEADER, Long.toString(requireTtl("ttl", ttl).toMillis()))));
     }
 
+    /**
+     * Refuses an expiry header that would have no effect. 0 is valid, and stands for no expiry, as in Jakarta Messaging.
+     *
+     * @throws BrokerException {@link Reason#INVALID_FIELD}
+     */
+    public static void requireValid(List<Record.Header> headers) {
+        for (Record.Header header : headers) {
+            if (header.name().equals(Record.EXPIRES_HEADER)) {
+                requireValid(header, EPOCH_MILLIS, "milliseconds since 1970, such as 1900000000000");
+            } else if (header.name().equals(HEADER)) {
+                requireValid(header, MILLIS, "milliseconds, such as 60000");
+            }
+        }
+    }
+
+    private static void requireValid(Record.Header header, Pattern valid, String unit) {
+        if (!header.value().equals("0") && !valid.matcher(header.value()).matches()) {
+            throw Bounds.invalid(
+                    "headers", "must give %s in %s; or remove it, and set a ttl".formatted(header.name(), unit));
+        }
+    }
+
     static Duration requireTtl(String field, Duration ttl) {
         return Bounds.require(field, ttl, Duration.ofMillis(1), TTL_MAX, "1ms to 100 years");
     }

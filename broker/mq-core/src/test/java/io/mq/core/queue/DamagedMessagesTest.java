@@ -453,6 +453,16 @@ class DamagedMessagesTest extends QueueFixture {
     void skipOfARangeCountsAllItsMessages() throws IOException {
         parkRange(500);
 
+        List<MessagePlace> first = List.of(new MessagePlace(0, 0));
+        assertThat(queues().operations()
+                        .skip(TOPIC, GROUP, first, Optional.empty(), true)
+                        .join())
+                .isEqualTo(500);
+        assertThatThrownBy(() -> queues().operations()
+                        .skip(TOPIC, GROUP, first, Optional.of(1), false)
+                        .join())
+                .hasMessageContaining("is 1, but 500 match now; nothing was skipped");
+
         assertThat(skip(0)).isEqualTo(500);
         assertThat(statistics().count(DeliveryState.SKIPPED)).isEqualTo(500);
     }

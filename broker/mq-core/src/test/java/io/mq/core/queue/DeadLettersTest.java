@@ -2,6 +2,7 @@ package io.mq.core.queue;
 
 import static io.mq.batch.Records.record;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
@@ -32,6 +33,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DeadLettersTest extends QueueFixture {
     private static final String DEAD_LETTERS = TOPIC + ".dlq";
@@ -107,6 +110,19 @@ class DeadLettersTest extends QueueFixture {
         redrive(RedriveRequest.Action.START);
         assertThat(texts(receive(1))).containsExactly("right");
         assertThat(fixture.fetch(DEAD_LETTERS, 0, 0)).containsExactly("wrong");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mq.expires, 1900000000", "mq.expires, tomorrow", "mq.ttl, 1h", "mq.ttl, -5"})
+    void editWithAnExpiryHeaderThatWouldHaveNoEffectIsRefused(String name, String value) {
+        publish(record("wrong"));
+        settle(receive(1), Action.REJECT);
+        List<Record.Header> headers = List.of(new Record.Header(name, value));
+
+        assertThatThrownBy(() -> queues().operations()
+                        .edit(TOPIC, GROUP, new MessagePlace(0, 0), Optional.empty(), headers, Set.of())
+                        .join())
+                .hasMessageContaining(name + " in milliseconds");
     }
 
     private void edit(String payload) {

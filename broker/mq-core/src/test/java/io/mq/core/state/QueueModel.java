@@ -208,7 +208,8 @@ final class QueueModel {
                 }
                 message.state = DeliveryState.READY;
             }
-            case SKIP, CANCEL, DISCARD_DEAD, DISCARD_PARKED -> message.state = DeliveryState.SKIPPED;
+            case SKIP, CANCEL, DISCARD_DEAD, DISCARD_PARKED, DISCARD_DEAD_IN_BULK, DISCARD_PARKED_IN_BULK ->
+                message.state = DeliveryState.SKIPPED;
             case RENEW, REVIVE -> {
                 message.attempts -= message.state == DeliveryState.READY ? 1 : 0;
                 message.state = DeliveryState.LEASED;
@@ -226,8 +227,8 @@ final class QueueModel {
             case SKIP ->
                 message.state == DeliveryState.DEAD
                         || (isOpen((int) settlement.offset()) && message.state != DeliveryState.LEASED);
-            case DISCARD_DEAD -> message.state == DeliveryState.DEAD;
-            case DISCARD_PARKED -> message.state == DeliveryState.PARKED;
+            case DISCARD_DEAD, DISCARD_DEAD_IN_BULK -> message.state == DeliveryState.DEAD;
+            case DISCARD_PARKED, DISCARD_PARKED_IN_BULK -> message.state == DeliveryState.PARKED;
             case REVIVE ->
                 message.leaseId == settlement.leaseId() && state((int) settlement.offset()) != DeliveryState.BLOCKED;
             case ACK -> message.leaseId == settlement.leaseId();

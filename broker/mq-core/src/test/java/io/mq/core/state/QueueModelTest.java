@@ -94,7 +94,9 @@ class QueueModelTest {
             SettlementAction.FREE,
             SettlementAction.SKIP,
             SettlementAction.DISCARD_DEAD,
-            SettlementAction.DISCARD_PARKED);
+            SettlementAction.DISCARD_PARKED,
+            SettlementAction.DISCARD_DEAD_IN_BULK,
+            SettlementAction.DISCARD_PARKED_IN_BULK);
     private static final RecordBatch STORED =
             RecordBatch.of(Collections.nCopies(FIRST + 5 * STEPS, Records.record("")));
 

@@ -48,7 +48,11 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
         /** Drops a message that is neither leased nor dead, even an unread one. Needs the feature level of 0.6. */
         CANCEL,
         /** Like {@code RENEW}, but also restores an expired lease whose message is ready. Requires feature level 10. */
-        REVIVE;
+        REVIVE,
+        /** Like {@code DISCARD_DEAD}, but spares a message that waits in a redrive. Requires feature level 11. */
+        DISCARD_DEAD_IN_BULK,
+        /** Like {@code DISCARD_PARKED}, but spares a message that waits in a redrive. Requires feature level 11. */
+        DISCARD_PARKED_IN_BULK;
 
         /** Returns whether the action can drop an unreadable range, and so has an end offset instead of a lease. */
         public boolean dropsRanges() {

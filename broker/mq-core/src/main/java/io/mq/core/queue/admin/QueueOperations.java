@@ -5,6 +5,7 @@ import io.mq.batch.Record.Header;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
+import io.mq.core.backlog.Status;
 import io.mq.core.command.queue.RedriveCommand;
 import io.mq.core.command.queue.RedriveCommand.Step;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
@@ -14,6 +15,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
@@ -22,6 +24,7 @@ import io.mq.core.queue.lease.Dispatchers;
 import io.mq.core.queue.settle.Copier;
 import io.mq.core.state.topic.Catalog;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,6 +109,39 @@ public final class QueueOperations {
     }
 
     /**
+     * Like {@link #skip(String, String, List)}, but counts the messages first. The count exceeds the number of offsets if
+     * one of them starts an unreadable range.
+     *
+     * @param expected if present, nothing is skipped unless exactly this many messages would be
+     */
+    public CompletableFuture<Integer> skip(
+            String topicName, String group, List<MessagePlace> messages, Optional<Integer> expected, boolean isDryRun) {
+        Bounds.require("messages", messages.size(), 1, QueueContext.MESSAGES_MAX);
+        return context.upToDate(group, topicName).thenCompose(topic -> {
+            int count = Triage.saturated(messages.stream()
+                    .distinct()
+                    .map(message -> find(topic, group, message))
+                    .flatMap(Optional::stream)
+                    .filter(item -> item.status() != Status.LEASED && item.status() != Status.PREPARED)
+                    .mapToLong(Item::count)
+                    .sum());
+            Triage.requireCount(expected, count, "skipped");
+            return isDryRun ? CompletableFuture.completedFuture(count) : skip(topicName, group, messages);
+        });
+    }
+
+    /** Only its first offset names an unreadable range. */
+    private Optional<Item> find(Topic topic, String group, MessagePlace message) {
+        return context.state()
+                .backlog(
+                        group,
+                        topic,
+                        Catalog.require(topic, message.partition()).partition())
+                .flatMap(backlog -> backlog.find(message.offset()))
+                .filter(item -> item.offset() == message.offset());
+    }
+
+    /**
      * Drops the given messages and returns how many were dropped. A message is dropped only if it is still in
      * {@code state} (dead or parked) when the command is applied.
      */
@@ -116,6 +152,17 @@ public final class QueueOperations {
                 group,
                 messages,
                 state == DeliveryState.PARKED ? SettlementAction.DISCARD_PARKED : SettlementAction.DISCARD_DEAD);
+    }
+
+    /** Like {@link #discard}, but spares the messages that wait in a redrive. */
+    CompletableFuture<Integer> discardInBulk(
+            String topic, String group, List<MessagePlace> messages, DeliveryState state) {
+        boolean isParked = state == DeliveryState.PARKED;
+        return drop(
+                topic,
+                group,
+                messages,
+                isParked ? SettlementAction.DISCARD_PARKED_IN_BULK : SettlementAction.DISCARD_DEAD_IN_BULK);
     }
 
     /**
@@ -157,16 +204,16 @@ public final class QueueOperations {
 
     /** Returns the number of changed messages. The first offset of an unreadable range stands for all of its messages. */
     private CompletableFuture<Long> settle(Topic topic, QueueId queue, List<Long> offsets, SettlementAction action) {
-        Optional<Backlog> backlog =
-                context.state().backlog(queue.group(), topic, queue.partition().partition());
-        List<Long> counts = offsets.stream()
-                .map(offset -> backlog.flatMap(found -> found.find(offset))
-                        .map(Item::count)
-                        .orElse(1L))
-                .toList();
-        List<MessageSettlement> settlements = offsets.stream()
-                .map(offset -> new MessageSettlement(offset, 0, action))
-                .toList();
+        int partition = queue.partition().partition();
+        List<Long> counts = new ArrayList<>();
+        List<MessageSettlement> settlements = new ArrayList<>();
+        for (long offset : offsets) {
+            Optional<Item> range = find(topic, queue.group(), new MessagePlace(partition, offset))
+                    .filter(item -> item.rangeEnd().isPresent() && action.dropsRanges());
+            counts.add(range.map(Item::count).orElse(1L));
+            settlements.add(range.map(item -> MessageSettlement.ofRange(offset, item.end(), action))
+                    .orElseGet(() -> new MessageSettlement(offset, 0, action)));
+        }
         return context.settle(topic, queue, settlements)
                 .thenApply(states -> IntStream.range(0, states.size())
                         .filter(i -> states.get(i).isPresent())
@@ -195,6 +242,7 @@ public final class QueueOperations {
             Optional<ByteBuffer> payload,
             List<Header> headers,
             Set<String> removedHeaders) {
+        Expiry.requireValid(headers);
         return context.upToDate(group, topicName)
                 .thenCompose(topic -> edit(topic, group, message, record -> {
                     Record edited = payload.map(record::withPayload)

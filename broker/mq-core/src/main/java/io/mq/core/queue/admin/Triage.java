@@ -89,22 +89,9 @@ public final class Triage {
     }
 
     private CompletableFuture<Integer> discardPart(DiscardRequest request, List<MessagePlace> part) {
-        return context.upToDate(group, topic).thenCompose(found -> {
-            List<MessagePlace> places = part.stream()
-                    .filter(place -> request.messages().isPresent() || !waitsInRedrive(found, place))
-                    .toList();
-            return places.isEmpty()
-                    ? CompletableFuture.completedFuture(0)
-                    : operations.discard(topic, group, places, request.state());
-        });
-    }
-
-    private boolean waitsInRedrive(Topic found, MessagePlace place) {
-        return context.state()
-                .backlog(group, found, place.partition())
-                .flatMap(backlog -> backlog.find(place.offset()))
-                .filter(item -> item.attributes().isSelected())
-                .isPresent();
+        return request.messages().isEmpty() && context.host().hasLevel(FeatureLevels.RELEASE_0_7)
+                ? operations.discardInBulk(topic, group, part, request.state())
+                : operations.discard(topic, group, part, request.state());
     }
 
     public CompletableFuture<RedriveSelection.Result> redrive(RedriveSelection selection) {
@@ -166,14 +153,17 @@ public final class Triage {
     }
 
     private static List<Match> requireCount(Optional<Integer> expected, List<Match> matches, String verb) {
-        int count = count(matches);
+        requireCount(expected, count(matches), verb);
+        return matches;
+    }
+
+    static void requireCount(Optional<Integer> expected, int count, String verb) {
         if (expected.orElse(count) != count) {
             throw Bounds.invalid(
                     "expected",
                     "is %d, but %d match now; nothing was %s, review the messages again"
                             .formatted(expected.get(), count, verb));
         }
-        return matches;
     }
 
     private static int count(List<Match> matches) {
