@@ -5,7 +5,8 @@ import { ConflictError, MqError } from './errors';
 import { LogStream } from './log-stream';
 import { Message } from './messages';
 import type { ConsumerOptions } from './options';
-import { Deferred } from './promises';
+import { Outputs } from './outputs';
+import { Deferred, ignore } from './promises';
 import * as pb from './proto';
 import { Reconnects } from './retry';
 
@@ -34,6 +35,9 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
   readonly #uncommitted = new Map<number, Position>();
   /** The handovers that wait for the current message, by partition. */
   readonly #revoked = new Map<number, () => Promise<void>>();
+  readonly #outputs = new Outputs();
+  /** Keeps an older position from being committed after a newer one. */
+  #outputsStored = Promise.resolve();
   #buffer: { message: Message<Data>; position: Position }[] = [];
   #arrived = new Deferred();
   #requested = new Deferred();
@@ -76,6 +80,7 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
 
   async #leave(): Promise<void> {
     if (this.#autoCommit) await this.#commitOrWarn();
+    this.#outputs.close();
     this.#stream?.cancel();
     this.#arrived.resolve();
     this.#requested.resolve();
@@ -90,7 +95,8 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
     });
     try {
       while (!this.#closing) {
-        if (this.#failure) throw this.#failure.error;
+        const failure = this.#outputs.failure ?? this.#failure;
+        if (failure) throw failure.error;
         const next = this.#buffer.shift();
         if (!next) {
           this.#requested.resolve();
@@ -100,7 +106,9 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
         this.#current = next.position;
         next.position.stream?.returnCredit(next.message.payload);
         this.#isCallerBusy = true;
+        this.#outputs.open();
         yield next.message;
+        this.#outputs.close();
         this.#isCallerBusy = false;
         this.#markProcessed();
         this.#startHandovers();
@@ -208,11 +216,14 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
       await this.#commitProcessed();
     } catch (error) {
       this.#connection.logger.warn(`${this.#name} could not commit: ${String(error)}`);
+      if (this.#outputs.failure) this.#arrived.resolve();
     }
   }
 
   async #commitProcessed(): Promise<void> {
-    await Promise.all(Array.from(this.#uncommitted.values(), (position) => this.#commit(position)));
+    const positions = [...this.#uncommitted.values()];
+    await (this.#outputsStored = Promise.all([this.#outputsStored, this.#outputs.wait()]).then(ignore));
+    await Promise.all(positions.map((position) => this.#commit(position)));
   }
 
   async #commit(position: Position): Promise<void> {

@@ -1,6 +1,7 @@
 import { inspect, types } from 'node:util';
 import { type Handler, type Job, Reject, Retry } from './messages';
 import type { Logger } from './options';
+import { Outputs } from './outputs';
 import * as pb from './proto';
 
 /** The server keeps no more than this. */
@@ -26,8 +27,10 @@ function mayTakeCallback(handler: Handler): boolean {
 
 /** Runs the application's handler, and turns its outcome into a settlement. */
 export async function runHandler(handler: Handler, job: Job, logger: Logger): Promise<pb.Settlement> {
+  const outputs = new Outputs();
   try {
-    if (types.isGeneratorObject(await handler(job))) throw new TypeError(GENERATOR);
+    if (types.isGeneratorObject(await outputs.run(() => handler(job)))) throw new TypeError(GENERATOR);
+    if (!outputs.isStored) await outputs.wait();
     return { action: 'ACK' };
   } catch (error) {
     if (error instanceof Reject) return { action: 'REJECT', reason: reason(error.message) };
@@ -36,6 +39,8 @@ export async function runHandler(handler: Handler, job: Job, logger: Logger): Pr
     }
     logger.warn(`Job ${job.id} of '${job.topic}' failed in attempt ${job.attempt}:`, error);
     return { action: 'NACK', reason: reason(error instanceof Error ? String(error) : inspect(error)) };
+  } finally {
+    outputs.close();
   }
 }
 

@@ -3,6 +3,7 @@ import type { Connection } from './connection';
 import { countEnqueued, countResolved } from './exit';
 import type { Published } from './messages';
 import type { Outgoing } from './outgoing';
+import { Outputs } from './outputs';
 import { Deferred, ignore } from './promises';
 import { closed } from './status';
 
@@ -50,6 +51,7 @@ export class Publisher implements Outcomes {
     message.enqueued = true;
     const stored = this.publish(message);
     countEnqueued(this.connection.logger);
+    Outputs.track(stored);
     if (this.#bytes >= this.bufferBytes) await (this.#room ??= new Deferred()).promise;
     return { stored };
   }

@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test, { mock } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Consumer } from '../dist/consumer.js';
+import { runHandler } from '../dist/handler.js';
 import { InvalidArgumentError, MqError } from '../dist/index.js';
 import { Outgoing } from '../dist/outgoing.js';
 import { records, service } from '../dist/proto.js';
 import { Publisher } from '../dist/publisher.js';
 import { retry } from '../dist/retry.js';
+import { createJob } from '../dist/testing.js';
 import { BATCHES_BEFORE_PRODUCER_ID } from '../dist/writer.js';
 
 const unknownOutcome = () => Object.assign(new MqError('OUTCOME_UNKNOWN', '', true), { outcomeUnknown: true });
@@ -47,6 +50,46 @@ function setUp() {
   const server = new FakeConnection();
   return { server, publisher: new Publisher(/** @type {any} */ (server), 100_000) };
 }
+
+// This must be the first test that enqueues, because earlier handlers are tracked in another way.
+test('a job is acked after its own messages are stored', async () => {
+  const { server, publisher } = setUp();
+  /** @param {string} text */
+  const run = async (text) => {
+    const handler = async () => {
+      await nextTurn();
+      await publisher.enqueue(new Outgoing('t', text));
+    };
+    const { action } = await runHandler(handler, createJob(text), server.logger);
+    return [action, server.stored.includes(text)];
+  };
+  assert.deepEqual(await run('first'), ['ACK', true]);
+  assert.deepEqual(await Promise.all([run('invalid'), run('good')]), [['NACK', false], ['ACK', true]]);
+  await assert.rejects(publisher.flush(), InvalidArgumentError);
+});
+
+test('a consumer commits after its messages are stored, and stops at a failure', async () => {
+  const { server, publisher } = setUp();
+  const responses = [{ ready: { decoded: true } }, { message: { offset: 0 } }, { message: { offset: 1 } }];
+  const read = async () => {
+    const response = responses.shift();
+    return response ? service.Consume.responseDeserialize(service.Consume.responseSerialize(response)) : new Promise(() => {});
+  };
+  /** @type {unknown[]} */
+  const committed = [];
+  const call = (/** @type {unknown} */ _, /** @type {{ offset: number }} */ { offset }) => committed.push([offset, ...server.stored]);
+  const connection = { stream: () => ({ read, send() {}, cancel() {} }), call, logger: server.logger, timeout: 1 };
+  const messages = Reflect.construct(Consumer, [connection, 't', 'g', {}, () => {}]);
+  const keepAlive = setInterval(() => {}, 1000);
+  await assert.rejects(async () => {
+    for await (const { offset } of messages) {
+      await publisher.enqueue(new Outgoing('t', offset === 0 ? 'good' : 'invalid'));
+      if (offset === 0) await messages.commit();
+    }
+  }, InvalidArgumentError).finally(() => clearInterval(keepAlive));
+  assert.deepEqual(committed, [[1, 'good']]);
+  await assert.rejects(publisher.flush(), InvalidArgumentError);
+});
 
 test('enqueue batches, and waits when the buffer is full', async () => {
   const { server, publisher } = setUp();

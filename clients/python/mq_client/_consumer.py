@@ -13,6 +13,7 @@ from ._connection import Connection
 from ._errors import ConflictError, MqError
 from ._log_stream import LogStream
 from ._messages import Message
+from ._outputs import Outputs
 from ._retry import Reconnects, log
 from ._times import timestamp
 
@@ -51,6 +52,7 @@ class AsyncConsumer:
         self._uncommitted: dict[int, _Position] = {}
         self._revoked: dict[int, tuple[LogStream, pb.Revoked]] = {}  # Partitions that wait for the current message.
         self._handovers: set[asyncio.Task[None]] = set()
+        self._outputs, self._outputs_lock = Outputs(), asyncio.Lock()
         self._failure: Exception | None = None
         self._closing: asyncio.Task[None] | None = None
         self._task = asyncio.create_task(self._read_until_failure())
@@ -64,7 +66,11 @@ class AsyncConsumer:
         self._mark_processed()
         self._start_handovers()
         await asyncio.sleep(0)  # Commits and revocations must also proceed if the caller never waits.
+        self._outputs.enter()
         while not self._closing:
+            if self._outputs.failure:
+                self._task.cancel()
+                raise self._outputs.failure
             if self._buffer:
                 message, self._current = self._buffer.popleft()
                 if self._current.stream:
@@ -100,6 +106,7 @@ class AsyncConsumer:
         if self._committer:
             self._committer.cancel()
             await self._commit_or_warn()
+        self._outputs.is_open = False
         tasks = [self._task, *self._handovers]
         for task in tasks:
             task.cancel()
@@ -118,11 +125,18 @@ class AsyncConsumer:
     async def _commit_or_warn(self) -> None:
         try:
             await self._commit_processed()
-        except MqError as error:
+        except Exception as error:
             log.warning("%s could not commit: %s", self._name, error)
+            if self._outputs.failure:
+                self._failure = error
+                self._arrived.set()
 
     async def _commit_processed(self) -> None:
-        await asyncio.gather(*map(self._commit, self._uncommitted.values()))
+        # The lock keeps an older position from being committed after a newer one.
+        async with self._outputs_lock:
+            positions = list(self._uncommitted.values())
+            await self._outputs.wait()
+        await asyncio.gather(*map(self._commit, positions))
 
     async def _commit(self, position: _Position) -> None:
         partition, offset, stream, generation = position

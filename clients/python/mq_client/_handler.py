@@ -11,11 +11,12 @@ from contextlib import suppress
 
 from . import _proto as pb
 from ._messages import Job, Reject, Retry
+from ._outputs import Outputs
 from ._retry import log
 from ._times import duration
 
 Handler = Callable[[Job], object]
-_Call = tuple[Job, Future[object]]
+_Call = tuple[Job, Outputs, Future[object]]
 
 # The server keeps no more than this.
 _REASON_CHARACTERS_MAX = 1000
@@ -37,10 +38,13 @@ class HandlerRunner:
         self._cancellable: set[Job] = set()
 
     async def run(self, job: Job) -> pb.Settlement:
+        outputs = Outputs()
+        outputs.enter()
         try:
-            result = self._handler(job) if self._is_async else await self._call_on_thread(job)
+            result = self._handler(job) if self._is_async else await self._call_on_thread(job, outputs)
             if result is not None:
                 await self._complete(job, result)
+            await outputs.wait()
         except Reject as error:
             return pb.Settlement(action=pb.Settlement.REJECT, reason=_reason(error))
         except Retry as error:
@@ -51,6 +55,8 @@ class HandlerRunner:
         except BaseException as error:
             log.warning("%r failed in attempt %d", job, job.attempt, exc_info=True)
             return pb.Settlement(action=pb.Settlement.NACK, reason=_reason(error, f"{type(error).__name__}: "))
+        finally:
+            outputs.is_open = False
         return pb.Settlement(action=pb.Settlement.ACK)
 
     def cancel(self, job: Job, task: asyncio.Task[None]) -> None:
@@ -79,16 +85,16 @@ class HandlerRunner:
         elif inspect.isgenerator(result) or inspect.isasyncgen(result):
             raise TypeError(_GENERATOR)
 
-    async def _call_on_thread(self, job: Job) -> object:
+    async def _call_on_thread(self, job: Job, outputs: Outputs) -> object:
         future: Future[object] = Future()
         future.set_running_or_notify_cancel()
         thread = None
         if self._idle_threads:
             self._idle_threads -= 1
-            self._calls.put((job, future))
+            self._calls.put((job, outputs, future))
         else:
             name = f"mq-handler-{self._threads}"
-            thread = threading.Thread(target=self._serve, args=[(job, future)], name=name, daemon=True)
+            thread = threading.Thread(target=self._serve, args=[(job, outputs, future)], name=name, daemon=True)
             # Thread.start() waits until the thread has had the GIL, which takes long among busy handlers.
             _thread.start_new_thread(_start, (thread, future))
             self._threads += 1
@@ -100,7 +106,8 @@ class HandlerRunner:
 
     def _serve(self, call: _Call | None) -> None:
         while call:
-            job, future = call
+            job, outputs, future = call
+            outputs.enter()
             try:
                 future.set_result(self._handler(job))
             except BaseException as error:

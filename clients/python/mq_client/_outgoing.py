@@ -13,6 +13,7 @@ from . import _proto as pb
 from ._checks import check_name
 from ._hashes import crc32c
 from ._messages import Published
+from ._outputs import Confirmation
 from ._times import Seconds, duration, seconds, timestamp
 
 Payload = bytes | bytearray | memoryview | str | Mapping[str, Any] | list[Any]
@@ -27,11 +28,15 @@ _RECORD, _PAYLOAD, _HEADER, _KEY, _NAME, _VALUE = 0x0A, 0x12, 0x1A, 0x32, 0x0A, 
 class Outgoing:
     """A message that waits to be stored. It is encoded at once, so the caller may reuse its buffers."""
 
-    __slots__ = ("topic", "key", "size", "record", "expires", "request", "future", "enqueued", "number", "deadline")
+    __slots__ = (
+        "topic", "key", "size", "record", "expires", "request",
+        "future", "enqueued", "confirmation", "number", "deadline",
+    )
 
     # The publisher sets these when it accepts the message.
     future: asyncio.Future[Published] | concurrent.futures.Future[Published]
     enqueued: bool
+    confirmation: Confirmation | None
     number: int
     deadline: float
 

@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from time import monotonic
 
-from . import _exit
+from . import _exit, _outputs
 from ._batcher import TopicBatcher
 from ._connection import Connection
 from ._errors import closed
@@ -71,6 +71,7 @@ class Publisher:
         if enqueued and not self._pid:
             self._pid = os.getpid()
             _exit.watch(self)
+        message.confirmation = _outputs.track() if enqueued else None
         with self._submitted_bytes_lock:
             self._submitted_bytes += message.size + _OVERHEAD_BYTES
             self._inbox.append(message)
@@ -137,6 +138,8 @@ class Publisher:
             self._failure = outcome
             if _exit.has_flushed:
                 _exit.fail()
+        if message.confirmation:
+            message.confirmation.set_result(outcome if isinstance(outcome, Exception) else None)
         if isinstance(message.future, asyncio.Future) and message.future.get_loop() is not asyncio.get_running_loop():
             if not self._for_other_loops:
                 asyncio.get_running_loop().call_soon(self._notify_other_loops)
