@@ -19,6 +19,8 @@ const SINGLES_MAX = 64;
 const DEADLINE_SPREAD_MILLIS = 1000;
 /** How soon the client notices added partitions and changed settings. */
 const REFRESH_MILLIS = 30_000;
+/** The server adds partitions only after 2 s without keys, so a key after this pause needs a fresh count. */
+const KEY_PAUSE_MILLIS = 1000;
 
 export interface Outcomes {
   stored(message: Outgoing, published: Published): void;
@@ -35,6 +37,7 @@ export class TopicBatcher {
   #partitions = 0;
   #messageBytesMax = Infinity;
   #refreshAt = 0;
+  #keyedAt = -Infinity;
   #sticky = randomInt(2 ** 30);
   #stickyBytes = 0;
 
@@ -74,7 +77,7 @@ export class TopicBatcher {
       this.#partitions = latest.partitions;
       this.#messageBytesMax = latest.messageBytesMax;
       this.#writer.deduplicationWindow = pb.toMillis(latest.deduplicationWindow);
-    } else if (performance.now() >= this.#refreshAt) {
+    } else if (performance.now() >= this.#refreshAt || this.#mayHaveMorePartitions()) {
       const until = this.#shards.isSharded() ? Math.min(deadline, performance.now() + SHARD_WAIT_MILLIS) : deadline;
       try {
         await this.#describe(until);
@@ -84,6 +87,11 @@ export class TopicBatcher {
       }
     }
     return true;
+  }
+
+  #mayHaveMorePartitions(): boolean {
+    if (this.#shards.isSharded()) return (this.#shards.latest?.partitions ?? 0) > this.#partitions;
+    return performance.now() - this.#keyedAt > KEY_PAUSE_MILLIS && this.#unassigned.some(({ key }) => key);
   }
 
   async #describe(deadline: number): Promise<void> {
@@ -111,7 +119,10 @@ export class TopicBatcher {
   }
 
   #partitionOf({ key, size }: Outgoing): number {
-    if (key) return (murmur2(key) & 0x7fffffff) % this.#partitions;
+    if (key) {
+      this.#keyedAt = performance.now();
+      return (murmur2(key) & 0x7fffffff) % this.#partitions;
+    }
     const current = this.#sticky % this.#partitions;
     if (this.#stickyBytes >= STICKY_BYTES || !this.#queues.get(current)?.length || !this.#shards.isAvailable(current)) {
       this.#sticky = this.#nextPartition();

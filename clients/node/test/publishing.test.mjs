@@ -17,6 +17,7 @@ const unknownOutcome = () => Object.assign(new MqError('OUTCOME_UNKNOWN', '', tr
 class FakeConnection {
   timeout = 60_000;
   windowSeconds = 300;
+  partitions = 1;
   logger = { warn: mock.fn() };
   /** @type {any[]} */ requests = [];
   /** @type {MqError[]} */ failures = [];
@@ -24,7 +25,8 @@ class FakeConnection {
 
   /** @param {any} method @param {any} request */
   async call(method, request) {
-    const topic = { partitions: [{}], effectiveConfig: { deduplicationWindow: { seconds: this.windowSeconds } } };
+    const effectiveConfig = { deduplicationWindow: { seconds: this.windowSeconds } };
+    const topic = { partitions: Array(this.partitions).fill({}), effectiveConfig };
     if (method !== service.DescribeTopic) await this.store(request);
     return method.responseDeserialize(method.responseSerialize({ topic }));
   }
@@ -98,6 +100,17 @@ test('enqueue batches, and waits when the buffer is full', async () => {
     assert.ok(number - server.stored.length < 10);
   }
   assert.ok(server.requests.length < 20);
+});
+
+test('a key after a pause uses added partitions', async (t) => {
+  const { server, publisher } = setUp();
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
+  for (now of [100_000, 100_500, 102_000]) {
+    await publisher.publish(new Outgoing('t', 'job', { key: 'a' }));
+    server.partitions = 7;
+  }
+  assert.deepEqual(server.requests.map(({ partition }) => partition), [0, 0, 5]);
 });
 
 test('only a busy client takes a producer id', async () => {

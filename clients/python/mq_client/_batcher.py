@@ -27,6 +27,8 @@ _SINGLES_MAX = 64
 _DEADLINE_SPREAD_SECONDS = 1.0
 # How soon the client notices added partitions and changed settings.
 _REFRESH_SECONDS = 30.0
+# The server adds partitions only after 2 s without keys, so a key after this pause needs a fresh count.
+_KEY_PAUSE_SECONDS = 1.0
 
 
 class TopicBatcher:
@@ -44,6 +46,7 @@ class TopicBatcher:
         self._partitions = self._message_bytes_max = self._sticky_bytes = 0
         self._sticky = random.getrandbits(31)
         self._refresh_at = 0.0
+        self._keyed_at = -math.inf
 
     def add(self, message: Outgoing) -> None:
         if not self._unassigned:
@@ -76,7 +79,7 @@ class TopicBatcher:
             self._partitions = self._shards.latest.partitions
             self._message_bytes_max = self._shards.latest.message_bytes_max
             self._writer.deduplication_window = to_seconds(self._shards.latest.deduplication_window)
-        elif monotonic() >= self._refresh_at:
+        elif monotonic() >= self._refresh_at or self._may_have_more_partitions():
             until = min(deadline, monotonic() + SHARD_WAIT_SECONDS) if self._shards.is_sharded() else deadline
             try:
                 await self._describe(until)
@@ -85,6 +88,12 @@ class TopicBatcher:
                     raise
                 return False
         return True
+
+    def _may_have_more_partitions(self) -> bool:
+        if self._shards.is_sharded():
+            return self._shards.latest.partitions > self._partitions
+        has_paused = monotonic() - self._keyed_at > _KEY_PAUSE_SECONDS
+        return has_paused and any(message.key is not None for message in self._unassigned)
 
     async def _describe(self, deadline: float) -> None:
         request = pb.DescribeTopicRequest(name=self._topic)
@@ -107,6 +116,7 @@ class TopicBatcher:
 
     def _partition_of(self, message: Outgoing) -> int:
         if message.key is not None:
+            self._keyed_at = monotonic()
             return (murmur2(message.key) & 0x7FFFFFFF) % self._partitions
         current = self._sticky % self._partitions
         is_over = self._sticky_bytes >= _STICKY_BYTES or not self._queues.get(current)

@@ -22,6 +22,7 @@ class FakeConnection:
 
     def __init__(self) -> None:
         self.window = 300
+        self.partitions = 1
         self.requests: list[Any] = []
         self.failures: list[MqError] = []
         self.stored: list[bytes] = []
@@ -29,7 +30,7 @@ class FakeConnection:
     async def call(self, method: str, request: Any, response: Any, *_: float) -> Any:
         if method == "DescribeTopic":
             config = {"deduplication_window": {"seconds": self.window}}
-            return response(topic={"partitions": [{}], "effective_config": config})
+            return response(topic={"partitions": [{}] * self.partitions, "effective_config": config})
         self.requests.append(request)
         records = [request] if method == "Publish" else pb.Records.FromString(request.batch.records).records
         payloads = [record.payload for record in records]
@@ -52,6 +53,12 @@ class PublishingTest(unittest.IsolatedAsyncioTestCase):
         self.server = FakeConnection()
         with patch("mq_client._async_client.Connection", return_value=self.server):
             self.client = await AsyncClient(buffer_bytes=100_000).__aenter__()
+
+    async def test_key_after_a_pause_uses_added_partitions(self) -> None:
+        for self.server.partitions, now in (1, 100), (7, 100.5), (7, 102):
+            with patch("mq_client._batcher.monotonic", return_value=now):
+                await self.client.publish("t", "job", key="a")
+        self.assertEqual([request.partition for request in self.server.requests], [0, 0, 5])
 
     async def test_enqueue_batches_and_waits_when_the_buffer_is_full(self) -> None:
         for number in range(20):
