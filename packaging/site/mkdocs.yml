@@ -114,6 +114,7 @@ nav:
           - reference/python-and-node.md
           - reference/errors.md
           - reference/refused-calls.md
+          - reference/plans.md
           - reference/client-authors.md
       - Messaging:
           - reference/queues.md

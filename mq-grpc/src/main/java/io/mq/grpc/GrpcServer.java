@@ -168,7 +168,7 @@ public final class GrpcServer implements Closeable {
             ServerServiceDefinition basic =
                     transactions.in(new ConnectionCalls(broker.connections(), auth, responses, longLived)
                             .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService()));
-            ServerServiceDefinition queue = RequestParsing.of(new Warnings(auth)
+            ServerServiceDefinition queue = RequestParsing.of(new Warnings()
                     .in(batches.in(new QueueCalls(auth, responses).in(new RepeatingCalls(auth, responses).in(basic)))));
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))

@@ -90,6 +90,7 @@ import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceBlockingStub;
 import io.mq.proto.PauseConsumerGroupRequest;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PingRequest;
+import io.mq.proto.PlanRequest;
 import io.mq.proto.PrepareTransactionRequest;
 import io.mq.proto.PruneConsumerGroupsRequest;
 import io.mq.proto.PublishBatchRequest;
@@ -194,6 +195,9 @@ class AccessTest {
                                 .setTopic(ORDERS)
                                 .setTo(StartPosition.newBuilder().setEarliest(true))
                                 .setConsumerGroup("g")
+                                .build(),
+                        PlanRequest.newBuilder()
+                                .setDeleteTopic(DeleteTopicRequest.newBuilder().setName(ORDERS))
                                 .build(),
                         PurgeTopicRequest.newBuilder()
                                 .setTopic(ORDERS)

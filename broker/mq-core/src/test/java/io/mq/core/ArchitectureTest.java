@@ -75,6 +75,9 @@ class ArchitectureTest {
     static final ArchRule deletionUsesOnlyAllowedPackages = mayDependOn("deletion", "task", "message");
 
     @ArchTest
+    static final ArchRule planUsesOnlyAllowedPackages = mayDependOn("plan", "message", "error");
+
+    @ArchTest
     static final ArchRule messageUsesOnlyAllowedPackages = mayDependOn("message", "error");
 
     @ArchTest

@@ -9,6 +9,7 @@ import io.mq.core.session.Session;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.wire.AccessMessages;
 import io.mq.grpc.wire.ClusterMessages;
+import io.mq.grpc.wire.PlanMessages;
 import io.mq.grpc.wire.Times;
 import io.mq.grpc.wire.TopicMessages;
 import io.mq.proto.AccessRule;
@@ -147,7 +148,12 @@ public final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void shredTopic(ShredTopicRequest request, StreamObserver<ShredTopicResponse> caller) {
-        responses.send(caller, () -> auth.currentSession().shredTopic(request.getName()), TopicMessages::toProto);
+        responses.send(
+                caller,
+                () -> auth.currentSession()
+                        .plans()
+                        .shredTopic(request.getName(), PlanMessages.confirmation(false, request.getPlan())),
+                shredded -> TopicMessages.toProto(shredded.result().orElseThrow()));
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.wire.ConsumeMessages;
 import io.mq.grpc.wire.GroupMessages;
 import io.mq.grpc.wire.IdleGroupMessages;
+import io.mq.grpc.wire.PlanMessages;
 import io.mq.grpc.wire.PurgeMessages;
 import io.mq.grpc.wire.RecordMessages;
 import io.mq.grpc.wire.SeekMessages;
@@ -57,6 +58,8 @@ import io.mq.proto.Message;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceImplBase;
 import io.mq.proto.PeekRequest;
 import io.mq.proto.PeekResponse;
+import io.mq.proto.PlanRequest;
+import io.mq.proto.PlanResponse;
 import io.mq.proto.PruneConsumerGroupsRequest;
 import io.mq.proto.PruneConsumerGroupsResponse;
 import io.mq.proto.PublishRequest;
@@ -67,7 +70,6 @@ import io.mq.proto.PurgeTopicRequest;
 import io.mq.proto.SeekRequest;
 import io.mq.proto.SeekResponse;
 import io.mq.proto.SubscribeRequest;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -246,10 +248,9 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = auth.currentSession();
         responses.send(
                 caller,
-                () -> session.alterTopic(
-                        request.getName(), request.getPartitions(), TopicMessages.config(request.getConfig())),
+                () -> planned(session).alterTopic(request),
                 altered -> AlterTopicResponse.newBuilder()
-                        .setTopic(describe(session, altered))
+                        .setTopic(describe(session, altered.result()))
                         .build());
     }
 
@@ -261,7 +262,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     public void deleteTopic(DeleteTopicRequest request, StreamObserver<DeleteTopicResponse> caller) {
         Session session = auth.currentSession();
         responses.send(
-                caller, () -> session.deleteTopic(request.getName()), to(DeleteTopicResponse.getDefaultInstance()));
+                caller, () -> planned(session).deleteTopic(request), to(DeleteTopicResponse.getDefaultInstance()));
     }
 
     @Override
@@ -273,7 +274,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
                         request.getTopic(),
                         PurgeMessages.partition(request),
                         PurgeMessages.before(request),
-                        PurgeMessages.confirmation(request.getDryRun(), request.getPlan())),
+                        PlanMessages.confirmation(request.getDryRun(), request.getPlan())),
                 PurgeMessages::toProto);
     }
 
@@ -285,7 +286,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
                 () -> plans.purgeGroup(
                         request.getConsumerGroup(),
                         PurgeMessages.topic(request),
-                        PurgeMessages.confirmation(request.getDryRun(), request.getPlan())),
+                        PlanMessages.confirmation(request.getDryRun(), request.getPlan())),
                 PurgeMessages::toProto);
     }
 
@@ -299,10 +300,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void seek(SeekRequest request, StreamObserver<SeekResponse> caller) {
         Session session = auth.currentSession();
-        responses.send(
-                caller,
-                () -> session.plans().seek(SeekMessages.request(request), request.getCreate(), Optional.empty()),
-                SeekMessages::toProto);
+        responses.send(caller, () -> planned(session).seek(request), SeekMessages::toProto);
     }
 
     @Override
@@ -334,7 +332,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = auth.currentSession();
         responses.send(
                 caller,
-                () -> session.deleteGroup(request.getConsumerGroup()),
+                () -> planned(session).deleteGroup(request),
                 to(DeleteConsumerGroupResponse.getDefaultInstance()));
     }
 
@@ -344,9 +342,18 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = auth.currentSession();
         responses.send(
                 caller,
-                () -> session.pruneGroups(
-                        request.getPrefix(), IdleGroupMessages.idle(request), request.getForce(), request.getDryRun()),
-                IdleGroupMessages::toProto);
+                () -> planned(session).pruneGroups(request),
+                pruned -> IdleGroupMessages.toProto(pruned.result()));
+    }
+
+    @Override
+    public void plan(PlanRequest request, StreamObserver<PlanResponse> caller) {
+        PlanSession plans = auth.currentSession().plans();
+        responses.send(caller, () -> PlannedCalls.plan(plans, request), Function.identity());
+    }
+
+    private static PlannedCalls planned(Session session) {
+        return new PlannedCalls(session.plans(), false);
     }
 
     private static <T> Function<Object, T> to(T response) {

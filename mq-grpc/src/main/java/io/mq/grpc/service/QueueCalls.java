@@ -118,11 +118,15 @@ public final class QueueCalls {
         methods.replace(
                 MessageQueueServiceGrpc.getRedriveMethod(),
                 unaryHandler(
-                        (session, request) -> session.queues()
-                                .redrive(
-                                        request.getTopic(),
-                                        request.getConsumerGroup(),
-                                        BacklogMessages.request(request)),
+                        (session, request) -> request.getPlan().isEmpty()
+                                ? session.queues()
+                                        .redrive(
+                                                request.getTopic(),
+                                                request.getConsumerGroup(),
+                                                BacklogMessages.request(request))
+                                : new PlannedCalls(session.plans(), false)
+                                        .redrive(request)
+                                        .thenApply(started -> started.result().job()),
                         BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getCancelScheduledMethod(),

@@ -8,7 +8,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.mq.core.filter.Ambiguities;
-import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.wire.RawMethods;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.util.HashMap;
@@ -29,12 +28,7 @@ public final class Warnings {
         Supplier<Optional<String>> start(Q request);
     }
 
-    public Warnings(AuthInterceptor auth) {
-        add(MessageQueueServiceGrpc.getAlterTopicMethod(), request -> {
-            Optional<String> warning =
-                    auth.currentSession().partitionsWarning(request.getName(), request.getPartitions());
-            return () -> warning;
-        });
+    public Warnings() {
         addFilter(
                 MessageQueueServiceGrpc.getAlterConsumerGroupMethod(),
                 request -> request.getSettings().getFilter());

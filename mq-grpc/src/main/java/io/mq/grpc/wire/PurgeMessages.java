@@ -2,7 +2,6 @@ package io.mq.grpc.wire;
 
 import io.mq.core.backlog.Loss;
 import io.mq.core.delivery.StartPosition;
-import io.mq.core.plan.Confirmation;
 import io.mq.core.plan.Planned;
 import io.mq.core.queue.maintenance.Purged;
 import io.mq.proto.PurgeConsumerGroupRequest;
@@ -32,10 +31,6 @@ public final class PurgeMessages {
         return Optional.of(request.getTopic()).filter(name -> !name.isEmpty());
     }
 
-    public static Confirmation confirmation(boolean isDryRun, String plan) {
-        return new Confirmation(isDryRun, Optional.of(plan).filter(text -> !text.isEmpty()));
-    }
-
     public static PurgeResponse toProto(Planned<Purged> planned) {
         Purged purged = planned.result();
         PurgeResponse.Builder response = PurgeResponse.newBuilder()
@@ -43,6 +38,7 @@ public final class PurgeMessages {
                 .setBytes(purged.bytes())
                 .setHiddenGroups(purged.hiddenGroups())
                 .setScheduled(purged.scheduled())
+                .addAllEffects(PlanMessages.effects(planned.plan().orElseThrow()))
                 .setPlan(planned.plan().orElseThrow().token());
         for (Purged.Partition partition : purged.partitions()) {
             response.addPartitionsBuilder()

@@ -175,7 +175,12 @@ public final class QueueJson {
             @Schema(description = "1 to 1000") List<Place> messages,
 
             @Schema(description = "Instead of messages, the message id or schedule id of a message to cancel")
-            String id) {}
+            String id,
+
+            @Schema(description = PlanJson.DRY_RUN + "; only with messages")
+            Boolean dryRun,
+
+            @Schema(description = PlanJson.PLAN) String plan) {}
 
     @Schema(requiredProperties = "changed")
     public record Skipped(
@@ -183,7 +188,16 @@ public final class QueueJson {
             int changed,
 
             @Schema(description = "With id, whether the message is cancelled, by this request or before it")
-            Boolean cancelled) {}
+            Boolean cancelled,
+
+            @Schema(description = PlanJson.EFFECTS) List<PlanEffect> effects,
+            @Schema(description = PlanJson.TOKEN) String plan) {
+
+        public static Skipped of(Planned<Integer> changed) {
+            return new Skipped(
+                    changed.result(), null, PlanJson.effects(changed.plan()), PlanJson.token(changed.plan()));
+        }
+    }
 
     @Schema(requiredProperties = "changed")
     public record Changed(

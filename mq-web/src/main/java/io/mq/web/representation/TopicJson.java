@@ -319,24 +319,17 @@ public final class TopicJson {
             Double publishedPerSecond,
             Double deliveredPerSecond,
 
-            @Schema(description = "Only in the response to a change that adds partitions")
-            String warning,
-
             @Schema(description = "Only when a topic is described: up to 20 idle groups for which it keeps messages")
             List<IdleGroupJson.HoldingGroup> absentGroups,
 
             @Schema(description = PlanJson.EFFECTS) List<PlanEffect> effects,
             @Schema(description = PlanJson.TOKEN) String plan) {
         public static TopicDetails of(TopicDescription description) {
-            return of(description, Optional.empty(), Optional.empty(), List.of(), Optional.empty());
+            return of(description, Optional.empty(), List.of(), Optional.empty());
         }
 
         public static TopicDetails of(
-                TopicDescription description,
-                Optional<Traffic> rate,
-                Optional<String> warning,
-                List<AbsentGroup> absent,
-                Optional<Plan> plan) {
+                TopicDescription description, Optional<Traffic> rate, List<AbsentGroup> absent, Optional<Plan> plan) {
             Map<String, String> sources = new LinkedHashMap<>();
             description.configSources().forEach((name, source) -> sources.put(name, source.toString()));
             return new TopicDetails(
@@ -356,7 +349,6 @@ public final class TopicJson {
                     description.scheduled(),
                     rate.map(Traffic::published).map(OverviewJson::rounded).orElse(null),
                     rate.map(Traffic::delivered).map(OverviewJson::rounded).orElse(null),
-                    warning.orElse(null),
                     absent.isEmpty()
                             ? null
                             : absent.stream()

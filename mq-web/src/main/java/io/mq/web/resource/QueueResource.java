@@ -5,6 +5,7 @@ import io.mq.core.config.LimitSettings;
 import io.mq.core.error.Failures;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.plan.Confirmation;
 import io.mq.core.queue.admin.FailureFilter;
 import io.mq.core.queue.admin.Listing;
 import io.mq.core.queue.admin.MessagePlace;
@@ -21,6 +22,7 @@ import io.mq.web.representation.DeadLetterJson.FailureReasonList;
 import io.mq.web.representation.Encoding;
 import io.mq.web.representation.EnumNames;
 import io.mq.web.representation.MessageJson;
+import io.mq.web.representation.PlanJson;
 import io.mq.web.representation.ProgressJson.FinishedRangeList;
 import io.mq.web.representation.ProgressJson.RestoreProgress;
 import io.mq.web.representation.QueueJson.Changed;
@@ -297,13 +299,16 @@ public class QueueResource {
     public CompletionStage<Skipped> skip(
             @PathParam("topic") String topic, @PathParam("group") String group, Skip request) {
         requireEitherIdOr("messages", request.messages(), request.id());
+        Confirmation confirmation = PlanJson.confirmation(request.dryRun(), request.plan());
+        if (request.id() != null && !confirmation.equals(Confirmation.NONE)) {
+            throw Field.invalid("id", "names one message, and has no plan; omit dryRun and plan");
+        }
         return request.id() == null
                 ? responder.of(
-                        session.queues().skip(topic, group, Place.read(request.messages())),
-                        changed -> new Skipped(changed, null))
+                        session.plans().skip(topic, group, Place.read(request.messages()), confirmation), Skipped::of)
                 : responder.of(
                         session.queues().cancel(topic, group, request.id()),
-                        result -> new Skipped(result.changed(), result.isCancelled()));
+                        result -> new Skipped(result.changed(), result.isCancelled(), null, null));
     }
 
     private static void requireEitherIdOr(String field, Object value, String id) {

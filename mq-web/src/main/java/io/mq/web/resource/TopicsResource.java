@@ -120,7 +120,6 @@ public class TopicsResource {
                     sample -> TopicDetails.of(
                             description,
                             Optional.of(sample.rateOf(description.topic())),
-                            Optional.empty(),
                             session.absentGroups(description.topic()),
                             Optional.empty()));
         });
@@ -131,7 +130,6 @@ public class TopicsResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<TopicDetails> alter(@PathParam("topic") String topic, AlterTopic request) {
         int partitions = request.partitions() == null ? 0 : request.partitions();
-        Optional<String> warning = session.partitionsWarning(topic, partitions);
         return responder.of(
                 session.plans()
                         .alterTopic(
@@ -140,7 +138,7 @@ public class TopicsResource {
                                 TopicSettings.read(request.config()),
                                 PlanJson.confirmation(request.dryRun(), request.plan())),
                 altered -> TopicDetails.of(
-                        session.describeTopic(altered.result()), Optional.empty(), warning, List.of(), altered.plan()));
+                        session.describeTopic(altered.result()), Optional.empty(), List.of(), altered.plan()));
     }
 
     @DELETE

@@ -74,12 +74,72 @@ class PlanRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
+    void skipIsRefusedIfItWouldDropMoreThanItsPlan() {
+        work("park");
+        String skip = "{'messages': [{'offset': 0}, {'offset': 1}], %s}";
+        String shown = post("skip", skip.formatted("'dryRun': true"));
+        assertThat(shown).contains("skips 1 message for good.");
+        work("park");
+
+        String refusal = call(409, "POST " + queue + "/skip", skip.formatted("'plan': '" + planOf(shown) + "'"));
+
+        assertThat(post("skip", skip.formatted("'plan': '" + planOf(refusal) + "'")))
+                .isEqualTo("{'changed':2}");
+        call(400, "POST " + queue + "/skip", "{'id': 'any', 'dryRun': true}");
+    }
+
+    @Test
     void causeNoneSelectsOnlyWhatAWorkerHasParked() {
         call(200, "PUT " + group, "{'maxAttempts': 1, 'afterLastAttempt': 'PARK_KEY'}");
         work("park", "nack");
 
         assertThat(post("discard", "{'state': 'parked', 'cause': 'none'}")).isEqualTo("{'changed':1}");
         assertThat(get(group)).contains("'parked':1");
+    }
+
+    @Test
+    void partitionsThatWouldMoveKeysAreRefusedInADryRunToo() {
+        call(201, "POST " + topic + "/messages", "{'key': 'a2V5'}");
+
+        assertThat(call(409, "PATCH " + topic, "{'partitions': 3, 'dryRun': true}"))
+                .contains("KEYS_WOULD_MOVE");
+        assertThat(call(409, "PATCH " + topic, "{'partitions': 3}")).contains("KEYS_WOULD_MOVE");
+    }
+
+    @Test
+    void retentionOfADeadLetterTopicCountsTheDeadLettersThatItDeletes() {
+        work("reject");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> send("GET " + topic + ".dlq", "").join().body().contains("\"messages\":1"));
+        String change = "{'config': {'retention': '1ms'}, 'dryRun': true}";
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(call(200, "PATCH " + topic + ".dlq", change))
+                        .contains("Deletes 1 message now.", "can no longer redrive 1 dead letter."));
+    }
+
+    @Test
+    void editKeepsRepeatedHeaders() {
+        work("park");
+
+        assertThat(call(
+                        200,
+                        "PATCH " + queue + "/messages/0/0",
+                        "{'headerList': [{'name': 'hop', 'value': '1'}, {'name': 'hop', 'value': '2'}]}"))
+                .contains("{'name':'hop','value':'1'},{'name':'hop','value':'2'}");
+    }
+
+    @Test
+    void rolesAndLimitsAreChangedOneByOne() {
+        call(201, "POST /access/users", "{'name': 'kim', 'roles': ['a', 'b']}");
+        assertThat(call(200, "PATCH /access/users/kim", "{'addRoles': ['c'], 'removeRoles': ['a']}"))
+                .contains("'roles':['b','c']");
+        call(400, "PATCH /access/users/kim", "{'roles': [], 'addRoles': ['c']}");
+
+        call(200, "PATCH /access/quotas", "{'user': 'kim', 'connections': 2, 'consumeBytes': 2048}");
+        assertThat(call(200, "PATCH /access/quotas", "{'user': 'kim', 'topics': 0, 'remove': ['consumeBytes']}"))
+                .isEqualTo("{'connections':2,'topics':0,'user':'kim'}");
+        call(400, "PATCH /access/quotas", "{'user': 'kim', 'topics': 1, 'remove': ['topics']}");
     }
 
     @Test

@@ -62,27 +62,18 @@ final class GrpcAccessMatrix {
     private static final String PUBLISH = "publishes { topic: 'orders' messages { payload: 'a' } }";
 
     /** Complete requests in protobuf's text format, by method. A connection id belongs to its first user. */
-    private static final Map<String, String> FIELDS = Map.of(
-            "KeepConnection",
-            "connection_id: NEW_ID",
-            "AcquireClaim",
-            "connection_id: NEW_ID claim_id: 1 kind: TEMPORARY_QUEUE",
-            "PurgeTopic",
-            "topic: 'orders' dry_run: true",
-            "PruneConsumerGroups",
-            "idle { seconds: 3600 } dry_run: true",
-            "Transact",
-            PUBLISH,
-            "TransactStream",
-            "transact { " + PUBLISH + " }",
-            "AbortTransaction",
-            "id { transactor_id: 1 sequence: 1 }",
-            "PrepareTransaction",
-            "xid: 'x' " + PUBLISH,
-            "DecideTransaction",
-            "xid: 'x' decision: ROLLBACK force: true",
-            "ForgetTransaction",
-            "xid: 'x'");
+    private static final Map<String, String> FIELDS = Map.ofEntries(
+            Map.entry("Plan", "delete_topic { name: 'orders' }"),
+            Map.entry("KeepConnection", "connection_id: NEW_ID"),
+            Map.entry("AcquireClaim", "connection_id: NEW_ID claim_id: 1 kind: TEMPORARY_QUEUE"),
+            Map.entry("PurgeTopic", "topic: 'orders' dry_run: true"),
+            Map.entry("PruneConsumerGroups", "idle { seconds: 3600 } dry_run: true"),
+            Map.entry("Transact", PUBLISH),
+            Map.entry("TransactStream", "transact { " + PUBLISH + " }"),
+            Map.entry("AbortTransaction", "id { transactor_id: 1 sequence: 1 }"),
+            Map.entry("PrepareTransaction", "xid: 'x' " + PUBLISH),
+            Map.entry("DecideTransaction", "xid: 'x' decision: ROLLBACK force: true"),
+            Map.entry("ForgetTransaction", "xid: 'x'"));
 
     private final Channel channel;
     private long lastId;

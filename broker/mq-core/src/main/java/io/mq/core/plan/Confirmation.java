@@ -35,6 +35,11 @@ public record Confirmation(boolean isDryRun, Optional<String> plan) {
 
     /** Returns the error that offers the current plan in place of the confirmed one. */
     public BrokerException refusal(Plan current) {
-        return current.refusalOf(PlanToken.decode(plan.orElseThrow()));
+        return successor(current).refusal();
+    }
+
+    /** Returns the current plan, changed to accept the traffic that has outdated this confirmation's plan, if any. */
+    public Plan successor(Plan current) {
+        return plan.map(PlanToken::decode).map(current::acceptingGrowthSince).orElse(current);
     }
 }

@@ -10,7 +10,6 @@ import java.util.Locale;
  */
 public record Effect(Kind kind, long count, String text) {
 
-    /** Plan tokens refer to the ordinals, so add new constants at the end. */
     public enum Kind {
         TOPIC,
         GROUP,

@@ -85,13 +85,12 @@ public final class Plan {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the error for a call that has confirmed {@code shown}. Its detail is the plan to confirm instead. */
-    BrokerException refusalOf(PlanToken shown) {
-        Plan next = token.fingerprint() == shown.fingerprint() ? acceptingGrowthSince(shown) : this;
-        String sentences = next.effects.isEmpty()
+    /** Returns the error that offers this plan in place of an outdated one. */
+    BrokerException refusal() {
+        String sentences = effects.isEmpty()
                 ? "It has no effect."
-                : next.effects.stream().map(Effect::text).collect(Collectors.joining(" "));
-        String encoded = next.token();
+                : effects.stream().map(Effect::text).collect(Collectors.joining(" "));
+        String encoded = token();
         return BrokerException.of(
                         Reason.PLAN_CHANGED,
                         "nothing was changed, because the request would now do more than its plan, or something else; review and confirm the new plan: "
@@ -99,10 +98,13 @@ public final class Plan {
                                         ? sentences
                                         : sentences.substring(0, REFUSAL_CHARS_MAX) + "..."),
                         encoded.length() <= REFUSAL_CHARS_MAX ? Map.of("plan", encoded) : Map.of())
-                .withDetail(next);
+                .withDetail(this);
     }
 
-    private Plan acceptingGrowthSince(PlanToken shown) {
+    Plan acceptingGrowthSince(PlanToken shown) {
+        if (token.fingerprint() != shown.fingerprint()) {
+            return this;
+        }
         Set<Kind> grown = grownSince(shown);
         Map<Kind, Long> limits = new EnumMap<>(Kind.class);
         limits.putAll(token.limits());

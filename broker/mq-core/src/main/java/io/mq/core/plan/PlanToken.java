@@ -32,7 +32,7 @@ record PlanToken(long fingerprint, Map<Kind, Long> limits, String bound) {
 
     String encode() {
         ByteBuffer packed = Packer.pack(out -> out.add(fingerprint)
-                .addAll(limits.entrySet(), each -> out.add(each.getKey()).add(each.getValue())));
+                .addAll(limits.entrySet(), each -> out.add(each.getKey().name()).add(each.getValue())));
         return StandardCharsets.US_ASCII.decode(
                         Base64.getUrlEncoder().withoutPadding().encode(packed))
                 + "." + bound;
@@ -45,7 +45,7 @@ record PlanToken(long fingerprint, Map<Kind, Long> limits, String bound) {
             long fingerprint = in.nextLong();
             Map<Kind, Long> limits = new EnumMap<>(Kind.class);
             for (int rest = in.nextInt(); rest != 0; rest--) {
-                limits.put(in.nextOf(Kind.values()), in.nextLong());
+                limits.put(Kind.valueOf(in.nextText()), in.nextLong());
             }
             return new PlanToken(fingerprint, limits, text.substring(dot + 1));
         } catch (IllegalArgumentException

@@ -31,6 +31,8 @@ public enum ApiOperation {
     PURGE_TOPIC(
             rpc(CATALOG, "PurgeTopic", BY_SESSION),
             rest(CATALOG, "POST topics/{topic}/purge", "POST topics/{topic}/trim")),
+    /** In REST, each destructive request has its own dry run. */
+    PLAN(rpc(CATALOG, "Plan", BY_SESSION)),
     ACCEPT_GAPS(rest(CATALOG, "POST topics/{topic}/accept-gaps")),
     SHRED_TOPIC(adminRpc("ShredTopic", BY_SESSION), rest(CATALOG, "POST topics/{topic}/shred")),
 

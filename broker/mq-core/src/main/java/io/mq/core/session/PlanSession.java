@@ -18,6 +18,7 @@ import io.mq.core.plan.Effect;
 import io.mq.core.plan.Plan;
 import io.mq.core.plan.Planned;
 import io.mq.core.queue.admin.DiscardRequest;
+import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.admin.RedriveSelection;
 import io.mq.core.queue.admin.Triage;
 import io.mq.core.queue.admin.Triage.Match;
@@ -62,7 +63,9 @@ public final class PlanSession {
             Supplier<CompletableFuture<Planned<T>>> dryRun,
             Function<Optional<T>, CompletableFuture<T>> action) {
         if (confirmation.isDryRun()) {
-            return dryRun.get();
+            return dryRun.get()
+                    .thenApply(current ->
+                            new Planned<>(current.result(), current.plan().map(confirmation::successor)));
         }
         if (confirmation.plan().isEmpty()) {
             return action.apply(Optional.empty()).thenApply(Planned::done);
@@ -122,7 +125,12 @@ public final class PlanSession {
                 () -> broker.caughtUp().thenCompose(done -> {
                     Topic topic = broker.topics().validateChange(name, partitions, change);
                     Stream<?> subject = Stream.of("alter", topic.id(), partitions, change);
-                    return planner.ofChange(broker.topics().describe(topic), change, this::seesGroup)
+                    // This check can take seconds, and the change itself repeats it.
+                    CompletableFuture<Void> isSafe = confirmation.isDryRun()
+                            ? session.requireKeysSafe(name, partitions, change)
+                            : CompletableFuture.completedFuture(null);
+                    return isSafe.thenCompose(
+                                    safe -> planner.ofChange(broker.topics().describe(topic), change, this::seesGroup))
                             .thenApply(effects -> Planned.of(topic, Plan.of(subject, effects, "")));
                 }),
                 planned -> session.alterTopic(name, partitions, change));
@@ -194,7 +202,7 @@ public final class PlanSession {
                                             each -> each.topic().topic(), TopicSeekResult::partitions))),
                     "");
             if (confirmation.isDryRun()) {
-                return CompletableFuture.completedFuture(Planned.of(results, plan));
+                return CompletableFuture.completedFuture(Planned.of(results, confirmation.successor(plan)));
             }
             confirmation.require(plan);
             return seekInTurn(IntStream.range(0, requests.size())
@@ -213,6 +221,25 @@ public final class PlanSession {
             done = done.thenCompose(before -> session.seekTopic(request)).thenAccept(results::add);
         }
         return done.thenApply(all -> results);
+    }
+
+    /** The plan counts all messages of an unreadable range that starts at one of the places. */
+    public CompletableFuture<Planned<Integer>> skip(
+            String topic, String group, List<MessagePlace> messages, Confirmation confirmation) {
+        return run(
+                confirmation,
+                () -> session.queues()
+                        .skip(topic, group, messages, Optional.empty(), true)
+                        .thenApply(count -> {
+                            Effect effect = Effect.of(
+                                    Effect.Kind.UNSETTLED,
+                                    count,
+                                    "message",
+                                    "Group '%s' skips {} for good.".formatted(group));
+                            return Planned.of(
+                                    count, Plan.of(Stream.of("skip", topic, group, messages), List.of(effect), ""));
+                        }),
+                planned -> session.queues().skip(topic, group, messages, planned, false));
     }
 
     public CompletableFuture<Planned<Integer>> discard(
@@ -287,7 +314,7 @@ public final class PlanSession {
             String prefix, Duration idle, boolean isForced, Confirmation confirmation) {
         return run(
                 confirmation,
-                () -> session.pruneGroups(prefix, idle, isForced, true).thenApply(PlanSession::planPruning),
+                () -> session.pruneGroups(prefix, idle, isForced, true).thenCompose(this::planPruning),
                 planned -> {
                     Optional<Set<String>> names = planned.map(
                             groups -> groups.stream().map(IdleGroup::group).collect(Collectors.toSet()));
@@ -300,15 +327,17 @@ public final class PlanSession {
                 });
     }
 
-    private static Planned<List<IdleGroup>> planPruning(List<IdleGroup> groups) {
+    private CompletableFuture<Planned<List<IdleGroup>>> planPruning(List<IdleGroup> groups) {
         List<String> names = groups.stream()
                 .filter(group -> !group.isKept())
                 .map(IdleGroup::group)
                 .toList();
-        List<Effect> effects = List.of(
-                Effect.of(Effect.Kind.GROUP, names.size(), "idle group", "Deletes {} with all progress."),
-                Effect.of(Effect.Kind.NOTE, (long) groups.size() - names.size(), "protected group", "Keeps {}."));
-        return Planned.of(groups, Plan.of(Stream.concat(Stream.of("prune"), names.stream()), effects, ""));
+        return planner.ofPruning(names).thenApply(found -> {
+            List<Effect> effects = new ArrayList<>(found);
+            effects.add(
+                    Effect.of(Effect.Kind.NOTE, (long) groups.size() - names.size(), "protected group", "Keeps {}."));
+            return Planned.of(groups, Plan.of(Stream.concat(Stream.of("prune"), names.stream()), effects, ""));
+        });
     }
 
     public CompletableFuture<Planned<List<LogGap>>> acceptGaps(String topic, Confirmation confirmation) {

@@ -300,6 +300,15 @@ public final class QueueSession {
         return move("skip", topic, group, queue -> queue.skip(topic, group, messages));
     }
 
+    /** @see QueueOperations#skip(String, String, List, Optional, boolean) */
+    CompletableFuture<Integer> skip(
+            String topic, String group, List<MessagePlace> messages, Optional<Integer> expected, boolean isDryRun) {
+        requireSeekPermission(topic, group);
+        Supplier<CompletableFuture<Integer>> skip =
+                () -> broker.queues().operations().skip(topic, group, messages, expected, isDryRun);
+        return isDryRun ? skip.get() : audited("skip", group, skip);
+    }
+
     /** Editing needs publish permission, because consumers see the edited message as topic content. */
     public CompletableFuture<ListedMessage> edit(
             String topic,

@@ -322,13 +322,6 @@ public final class Session {
         }
     }
 
-    /** Returns the warning, if any, for a following {@link #alterTopic}. Empty if the caller may not alter the topic. */
-    public Optional<String> partitionsWarning(String name, int partitions) {
-        return broker.topics()
-                .partitionsWarning(name, partitions)
-                .filter(warning -> authorizer.allows(Operation.ALTER, Kind.TOPIC, name));
-    }
-
     public CompletableFuture<Topic> deleteTopic(String name) {
         authorizer.require(Operation.DELETE, Kind.TOPIC, name);
         return change(

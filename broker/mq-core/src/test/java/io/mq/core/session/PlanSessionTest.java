@@ -100,7 +100,7 @@ class PlanSessionTest extends SessionFixture {
 
     @Test
     void garbledPlanIsInvalid() {
-        for (String garbled : List.of("", ".", "no plan", "AAE.", "AAJ-AA.")) {
+        for (String garbled : List.of("", ".", "no plan", "AAE.", "AAICeAA.")) {
             assertRefused(
                     Reason.INVALID_FIELD,
                     () -> deleteNews

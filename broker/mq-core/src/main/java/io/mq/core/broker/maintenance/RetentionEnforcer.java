@@ -5,12 +5,12 @@ import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.broker.topic.RetentionRule;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.LagScanner;
-import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.SideLogKind;
@@ -19,8 +19,6 @@ import io.mq.core.message.TopicConfig;
 import io.mq.core.message.TopicSetting;
 import io.mq.core.queue.maintenance.QueueMaintenance;
 import io.mq.core.queue.maintenance.RetentionCopies;
-import io.mq.core.state.StateView;
-import io.mq.core.state.group.GroupOffset;
 import io.mq.core.storage.Retention;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.task.BackgroundTask;
@@ -29,7 +27,6 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +69,7 @@ final class RetentionEnforcer {
 
     private final Shards shards;
     private final BrokerMaintenance.Schedule defaults;
+    private final RetentionRule rule;
     private final RetentionCopies copies;
     private final LagScanner scanner;
     private final InstantSource clock;
@@ -89,6 +87,8 @@ final class RetentionEnforcer {
             InstantSource clock) {
         this.shards = shards;
         this.defaults = defaults;
+        this.rule = new RetentionRule(
+                shards.state(), shards.state()::topic, defaults.retention(), defaults.retentionBytes());
         this.scanner = scanner;
         this.clock = clock;
         this.task = shards.tasks().add("retention cannot delete old messages");
@@ -268,66 +268,7 @@ final class RetentionEnforcer {
     }
 
     private long startOfPartition(Topic topic, PartitionId id, SegmentLog log) throws IOException {
-        TopicConfig config = topic.config();
-        if (config.cleanupPolicy() == CleanupPolicy.COMPACT) {
-            return log.start();
-        }
-        long newStart = startByLimits(config, defaults.retention(), defaults.retentionBytes(), log);
-        if (newStart > log.start() && holdsUnsettledDeadLetters(topic)) {
-            // Only a limit that was set for the dead-letter topic itself is a request to delete unhandled dead letters.
-            long requested = startByLimits(config, TopicConfig.FOREVER, TopicConfig.UNLIMITED, log);
-            newStart = Math.max(requested, Math.min(newStart, firstDeadLetter(topic, id)));
-        }
-        return newStart > log.start() && config.get(TopicSetting.KEEP_UNSETTLED).orElse(false)
-                ? Math.min(newStart, firstUnsettled(topic, id))
-                : newStart;
-    }
-
-    private long startByLimits(TopicConfig config, Duration defaultRetention, long defaultBytes, SegmentLog log)
-            throws IOException {
-        return Retention.newStart(
-                log,
-                config.retention().orElse(defaultRetention),
-                config.retentionBytes().orElse(defaultBytes),
-                clock.instant());
-    }
-
-    private boolean holdsUnsettledDeadLetters(Topic topic) {
-        return Names.originOfDeadLetters(topic.name())
-                .flatMap(shards.state()::topic)
-                .flatMap(origin -> origin.config().get(TopicSetting.KEEP_UNSETTLED))
-                .orElse(false);
-    }
-
-    private long firstDeadLetter(Topic deadLetters, PartitionId id) {
-        return shards.state().backlogsUsing(deadLetters, id).stream()
-                .mapToLong(backlog -> backlog.firstDeadLetter(id))
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
-
-    /**
-     * Returns the lowest offset in the partition that some queue group has not settled.
-     *
-     * <p>Returns 0, so that retention deletes nothing, in two cases: no queue group reads the topic, or a queue group
-     * reads the topic but has no offset in this partition yet.
-     */
-    private long firstUnsettled(Topic topic, PartitionId id) {
-        StateView state = shards.state();
-        return state.queueGroups().stream()
-                .flatMap(group -> state
-                        .offset(group, id)
-                        .map(GroupOffset::offset)
-                        .or(() -> Optional.of(0L).filter(all -> reads(group, topic)))
-                        .stream())
-                .min(Comparator.naturalOrder())
-                .orElse(0L);
-    }
-
-    private boolean reads(String group, Topic topic) {
-        return shards.state()
-                .offsets(group)
-                .anyMatch(offset -> offset.partition().topicId() == topic.id());
+        return rule.newStart(topic, id, log, clock.instant());
     }
 
     private long startOfSide(Shard shard, PartitionId id, SegmentLog log) throws IOException {

@@ -66,16 +66,27 @@ public final class Planner {
     }
 
     public CompletableFuture<List<Effect>> ofGroupDeletion(String group) {
+        return ofDeletion(
+                List.of(group),
+                new Effect(Kind.GROUP, 1, "Deletes group '%s' with its settings and its progress.".formatted(group)));
+    }
+
+    public CompletableFuture<List<Effect>> ofPruning(List<String> groups) {
+        return ofDeletion(groups, Effect.of(Kind.GROUP, groups.size(), "idle group", "Deletes {} with all progress."));
+    }
+
+    private CompletableFuture<List<Effect>> ofDeletion(List<String> groups, Effect deletion) {
         return compute(() -> {
-            List<Topic> topics = state.topicsOf(group);
             GroupLosses losses = new GroupLosses(state);
-            topics.forEach(topic -> losses.add(group, lossOfAll(group, topic)));
-            List<Effect> effects = new ArrayList<>();
-            effects.add(new Effect(
-                    Kind.GROUP, 1, "Deletes group '%s' with its settings and its progress.".formatted(group)));
-            effects.addAll(losses.effects(
-                    any -> true,
-                    topics.stream().anyMatch(topic -> topic.config().isCompacted())));
+            boolean isCompacted = false;
+            for (String group : groups) {
+                for (Topic topic : state.topicsOf(group)) {
+                    losses.add(group, lossOfAll(group, topic));
+                    isCompacted |= topic.config().isCompacted();
+                }
+            }
+            List<Effect> effects = new ArrayList<>(List.of(deletion));
+            effects.addAll(losses.effects(any -> true, isCompacted));
             return effects;
         });
     }
@@ -83,12 +94,11 @@ public final class Planner {
     public CompletableFuture<List<Effect>> ofChange(
             TopicDescription description, TopicConfig change, Predicate<String> isGroupVisible) {
         Topic topic = description.topic();
-        TopicConfig after = description.defaults().effective(topic.config().with(change));
         return compute(() -> new SettingEffects(
                         state,
                         topic,
-                        description.effectiveConfig(),
-                        after,
+                        change,
+                        description.defaults(),
                         context.clock().instant()))
                 .thenCompose(effects -> context.downloads()
                         .retry(() -> compute(() -> read(effects, isGroupVisible)), effects::partitionsDone));

@@ -1,9 +1,12 @@
 package io.mq.core.broker.plan;
 
 import io.mq.core.backlog.Loss;
+import io.mq.core.broker.topic.RetentionRule;
+import io.mq.core.broker.topic.TopicDefaults;
 import io.mq.core.config.DurationText;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -12,15 +15,14 @@ import io.mq.core.plan.Effect;
 import io.mq.core.plan.Effect.Kind;
 import io.mq.core.state.StateView;
 import io.mq.core.state.group.GroupOffset;
-import io.mq.core.storage.Retention;
 import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Predicts what a change of a topic's settings deletes or expires, partition by partition. Not thread-safe. */
 final class SettingEffects {
@@ -29,6 +31,8 @@ final class SettingEffects {
     private final Topic topic;
     private final TopicConfig before;
     private final TopicConfig after;
+    private final Topic changed;
+    private final RetentionRule rule;
     private final Instant now;
     private final List<String> groups;
     private final GroupLosses losses;
@@ -37,12 +41,23 @@ final class SettingEffects {
     private long stored;
     private long deleted;
 
-    /** Both configurations must be the effective ones, which have a value for each rule. */
-    SettingEffects(StateView state, Topic topic, TopicConfig before, TopicConfig after, Instant now) {
+    SettingEffects(StateView state, Topic topic, TopicConfig change, TopicDefaults defaults, Instant now) {
         this.state = state;
         this.topic = topic;
-        this.before = before;
-        this.after = after;
+        Topic altered = topic.with(topic.partitions(), topic.config().with(change));
+        this.changed = altered;
+        this.rule = new RetentionRule(
+                state,
+                name -> name.equals(topic.name()) ? Optional.of(altered) : state.topic(name),
+                defaults.values().retention().orElseThrow(),
+                defaults.values().retentionBytes().orElseThrow());
+        TopicConfig inherited = rule.holdsUnsettledDeadLetters(topic)
+                ? defaults.values()
+                        .with(TopicSetting.RETENTION, TopicConfig.FOREVER)
+                        .with(TopicSetting.RETENTION_BYTES, TopicConfig.UNLIMITED)
+                : defaults.values();
+        this.before = inherited.with(topic.config());
+        this.after = inherited.with(altered.config());
         this.now = now;
         this.groups = Planner.readersOf(state, topic);
         this.losses = new GroupLosses(state);
@@ -60,6 +75,9 @@ final class SettingEffects {
         }
         for (; partitionsDone < topic.partitions(); partitionsDone++) {
             add(topic.partition(partitionsDone));
+        }
+        if (stopsKeeping()) {
+            addExpiringDeadLetters();
         }
         effects.add(Effect.of(
                 Kind.MESSAGES, deleted, "message", before.isCompacted() ? "Deletes up to {} now." : "Deletes {} now."));
@@ -88,8 +106,8 @@ final class SettingEffects {
             rules.add("The oldest messages are deleted once a partition has more than %s."
                     .formatted(Effect.counted(bytes, "byte")));
         }
-        if (isOn(before, TopicSetting.KEEP_UNSETTLED) && !isOn(after, TopicSetting.KEEP_UNSETTLED)) {
-            rules.add("Messages are no longer kept until the queue groups have settled them.");
+        if (stopsKeeping()) {
+            rules.add("Messages and dead letters are no longer kept until the queue groups have settled them.");
         }
         if (!isOn(before, TopicSetting.DELETE_SETTLED) && isOn(after, TopicSetting.DELETE_SETTLED)) {
             rules.add("Messages are deleted once all groups are done with them, and cannot be replayed.");
@@ -102,6 +120,21 @@ final class SettingEffects {
             rules.add("Compaction deletes every message for whose key a later one exists.");
         }
         return rules.stream().map(rule -> new Effect(Kind.SETTING, 1, rule)).toList();
+    }
+
+    private boolean stopsKeeping() {
+        return isOn(before, TopicSetting.KEEP_UNSETTLED) && !isOn(after, TopicSetting.KEEP_UNSETTLED);
+    }
+
+    private void addExpiringDeadLetters() throws IOException {
+        Optional<Topic> deadLetters = state.topic(topic.name() + Names.DEAD_LETTER_SUFFIX);
+        for (int i = 0; i < deadLetters.map(Topic::partitions).orElse(0); i++) {
+            PartitionId id = deadLetters.get().partition(i);
+            SegmentLog log = state.requireLog(deadLetters.get(), id);
+            stored += log.end() - log.start();
+            Planner.addDeadLetters(
+                    state, deadLetters.get(), id, rule.newStart(deadLetters.get(), id, log, now), losses);
+        }
     }
 
     private static boolean deletesOld(TopicConfig config) {
@@ -122,7 +155,7 @@ final class SettingEffects {
 
     private void add(PartitionId id) throws IOException {
         SegmentLog log = state.requireLog(topic, id);
-        long start = Math.max(startByRetention(id, log), startBySettlement(id, log));
+        long start = Math.max(rule.newStart(changed, id, log, now), startBySettlement(id, log));
         long firstAlive = lowersTtl() ? new StartPosition.AtTime(now.minus(ttl(after))).resolve(log) : 0;
         stored += log.end() - log.start();
         deleted += Math.max(0, start - log.start());
@@ -136,31 +169,15 @@ final class SettingEffects {
         Planner.addDeadLetters(state, topic, id, start, losses);
     }
 
-    private long startByRetention(PartitionId id, SegmentLog log) throws IOException {
-        if (!deletesOld(after)) {
-            return 0;
-        }
-        long start = Retention.newStart(
-                log, after.retention().orElseThrow(), after.retentionBytes().orElseThrow(), now);
-        return isOn(after, TopicSetting.KEEP_UNSETTLED) ? Math.min(start, lowestOffset(queueGroups(), id, 0)) : start;
-    }
-
     private long startBySettlement(PartitionId id, SegmentLog log) {
         boolean awaitsQueue = isOn(after, TopicSetting.KEEP_UNSETTLED)
-                && queueGroups().findAny().isEmpty();
-        return isOn(after, TopicSetting.DELETE_SETTLED) && !awaitsQueue
-                ? lowestOffset(groups.stream(), id, log.end())
-                : 0;
-    }
-
-    private Stream<String> queueGroups() {
-        return groups.stream().filter(group -> state.settings(group).isQueue());
-    }
-
-    private long lowestOffset(Stream<String> readers, PartitionId id, long withoutReaders) {
-        return readers.mapToLong(group ->
+                && groups.stream().noneMatch(group -> state.settings(group).isQueue());
+        if (!isOn(after, TopicSetting.DELETE_SETTLED) || awaitsQueue) {
+            return 0;
+        }
+        return groups.stream()
+                .mapToLong(group ->
                         state.offset(group, id).map(GroupOffset::offset).orElse(0L))
-                .min()
-                .orElse(withoutReaders);
+                .reduce(log.end(), Math::min);
     }
 }

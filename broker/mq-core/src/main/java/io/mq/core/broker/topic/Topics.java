@@ -187,7 +187,7 @@ public final class Topics {
         return journal.submit(new AlterTopicCommand(topic.id(), partitions, stored, hasTaggedSettings()))
                 .thenCompose(altered -> {
                     if (partitions > topic.partitions()) {
-                        // The response to Kafka's CreatePartitions cannot carry a warning.
+                        // Kafka's CreatePartitions is never refused for moving keys, and its response has no warning.
                         LOG.log(
                                 altered.config().isCompacted() ? Level.WARNING : Level.INFO,
                                 "Topic ''{0}'' now has {1} partitions: {2}",
@@ -210,13 +210,6 @@ public final class Topics {
             requireCapacityFor(0, partitions, partitions - topic.partitions());
         }
         return topic;
-    }
-
-    /** Returns a warning if {@link #alter} with this number would add partitions. */
-    public Optional<String> partitionsWarning(String name, int partitions) {
-        return state.topic(name)
-                .filter(topic -> partitions > topic.partitions())
-                .map(Topics::effectOfMorePartitions);
     }
 
     private static String effectOfMorePartitions(Topic topic) {

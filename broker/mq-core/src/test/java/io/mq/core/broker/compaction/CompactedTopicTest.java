@@ -113,9 +113,8 @@ class CompactedTopicTest {
     }
 
     @Test
-    void addingPartitionsWarnsOfTombstonesInTheResponseAndTheLog() {
+    void addingPartitionsWarnsOfTombstonesInTheLog() {
         String effect = "tombstones no longer remove";
-        assertThat(broker.topics().partitionsWarning("t", 3).orElseThrow()).contains(effect);
         List<String> lines = new CopyOnWriteArrayList<>();
         Logger logger = Logger.getLogger(Topics.class.getName());
         logger.setFilter(line -> lines.add(new SimpleFormatter().formatMessage(line)));

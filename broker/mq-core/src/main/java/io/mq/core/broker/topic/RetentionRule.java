@@ -1,0 +1,89 @@
+package io.mq.core.broker.topic;
+
+import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.Names;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Topic;
+import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicSetting;
+import io.mq.core.state.StateView;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.storage.Retention;
+import io.mq.core.storage.SegmentLog;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Decides how far retention may delete in a partition, both to enforce the settings and to predict a change of them.
+ *
+ * @param topics looks up the origin of a dead-letter topic, with the settings to assume for it
+ */
+public record RetentionRule(
+        StateView state, Function<String, Optional<Topic>> topics, Duration defaultRetention, long defaultBytes) {
+
+    /** Returns the offset before which messages may be deleted, which may lie before the log's start. */
+    public long newStart(Topic topic, PartitionId id, SegmentLog log, Instant now) throws IOException {
+        TopicConfig config = topic.config();
+        if (config.cleanupPolicy() == CleanupPolicy.COMPACT) {
+            return log.start();
+        }
+        long newStart = startByLimits(config, defaultRetention, defaultBytes, log, now);
+        if (newStart > log.start() && holdsUnsettledDeadLetters(topic)) {
+            // Only a limit that was set for the dead-letter topic itself is a request to delete unhandled dead letters.
+            long requested = startByLimits(config, TopicConfig.FOREVER, TopicConfig.UNLIMITED, log, now);
+            newStart = Math.max(requested, Math.min(newStart, firstDeadLetter(topic, id)));
+        }
+        return newStart > log.start() && config.get(TopicSetting.KEEP_UNSETTLED).orElse(false)
+                ? Math.min(newStart, firstUnsettled(topic, id))
+                : newStart;
+    }
+
+    private static long startByLimits(TopicConfig config, Duration retention, long bytes, SegmentLog log, Instant now)
+            throws IOException {
+        return Retention.newStart(
+                log,
+                config.retention().orElse(retention),
+                config.retentionBytes().orElse(bytes),
+                now);
+    }
+
+    /** Returns whether the topic has dead letters that the node's default limits do not delete. */
+    public boolean holdsUnsettledDeadLetters(Topic topic) {
+        return Names.originOfDeadLetters(topic.name())
+                .flatMap(topics)
+                .flatMap(origin -> origin.config().get(TopicSetting.KEEP_UNSETTLED))
+                .orElse(false);
+    }
+
+    private long firstDeadLetter(Topic deadLetters, PartitionId id) {
+        return state.backlogsUsing(deadLetters, id).stream()
+                .mapToLong(backlog -> backlog.firstDeadLetter(id))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns the lowest offset in the partition that some queue group has not settled.
+     *
+     * <p>Returns 0, so that retention deletes nothing, in two cases: no queue group reads the topic, or a queue group
+     * reads the topic but has no offset in this partition yet.
+     */
+    private long firstUnsettled(Topic topic, PartitionId id) {
+        return state.queueGroups().stream()
+                .flatMap(group -> state
+                        .offset(group, id)
+                        .map(GroupOffset::offset)
+                        .or(() -> Optional.of(0L).filter(all -> reads(group, topic)))
+                        .stream())
+                .min(Comparator.naturalOrder())
+                .orElse(0L);
+    }
+
+    private boolean reads(String group, Topic topic) {
+        return state.offsets(group).anyMatch(offset -> offset.partition().topicId() == topic.id());
+    }
+}
