@@ -210,7 +210,9 @@ final class ClusterAdministrator implements ClusterOperations, ClientPeers, Clos
                 .filter(node -> !node.equals(nodeId))
                 .toList();
         Predicate<ObservedCluster> isSafe = cluster -> others.apply(cluster).size() > votersThen / 2;
-        ObservedCluster last = pollUntil(observed, isSafe, CATCH_UP_TIMEOUT);
+        // A node that is alone has nobody to wait for.
+        ObservedCluster last =
+                observed.present().size() == 1 ? observed : pollUntil(observed, isSafe, CATCH_UP_TIMEOUT);
         if (!isSafe.test(last)) {
             throw BrokerException.of(
                     Reason.MAJORITY_AT_RISK,

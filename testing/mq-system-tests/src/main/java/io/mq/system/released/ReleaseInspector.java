@@ -143,7 +143,9 @@ public final class ReleaseInspector {
             options = withStore(options);
         }
         // Keep idempotent producers for ten years, so that those in an old recording have not expired.
-        return options.with("mq.producers.expiration", "3650d");
+        return options.with("mq.producers.expiration", "3650d")
+                // The contents are compared after a compaction, which waits for a checkpoint.
+                .with("mq.checkpoint.interval", "1s");
     }
 
     /**

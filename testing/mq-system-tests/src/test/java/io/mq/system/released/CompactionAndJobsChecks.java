@@ -26,9 +26,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class CompactionAndJobsChecks {
 
-    /** Compaction waits for both of these intervals. */
-    static final Map<String, String> SETTINGS =
-            Map.of("mq.retention.interval", "500ms", "mq.checkpoint.interval", "1s");
+    /** Compaction of new messages waits for this interval. */
+    static final Map<String, String> SETTINGS = Map.of("mq.retention.interval", "500ms");
 
     /** Longer than the rate limit delays a delivery. */
     private static final Duration BRIEFLY =

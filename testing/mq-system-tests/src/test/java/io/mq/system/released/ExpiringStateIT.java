@@ -13,11 +13,13 @@ class ExpiringStateIT {
     @TempDir
     private Path work;
 
-    private RestNode start(String version, String archive) throws Exception {
+    private RestNode start(String version, String archive, String retention) throws Exception {
         ReleaseInspector release = new ReleaseInspector(Path.of("released", version), work);
         ServerOptions options =
                 archive.equals(ReleaseInspector.SINGLE_NODE) ? release.singleNode() : release.clusterNode();
-        return RestNode.startAt(release.soonAfterRecording(), options.with(CompactionAndJobsChecks.SETTINGS));
+        return RestNode.startAt(
+                release.soonAfterRecording(),
+                options.with(CompactionAndJobsChecks.SETTINGS).with("mq.topic.retention", retention));
     }
 
     private static void assertKafkaAndJobsContinue(Addresses node, int runNumber) throws Exception {
@@ -28,7 +30,7 @@ class ExpiringStateIT {
     @ParameterizedTest
     @ValueSource(strings = {ReleaseInspector.SINGLE_NODE, ReleaseInspector.CLUSTER_NODE})
     void kafkaClientsCompactionIdsAndPausesOfVersion050WorkAcrossTheUpgrade(String archive) throws Exception {
-        try (RestNode running = start("0.5.0", archive)) {
+        try (RestNode running = start("0.5.0", archive, "forever")) {
             Addresses node = running.addresses();
             KafkaChecks.assertMembersCommitWithoutRejoining(node, 0);
             KafkaChecks.assertMembersCommitWithoutRejoining(node, 1);
@@ -42,7 +44,7 @@ class ExpiringStateIT {
     @ParameterizedTest
     @ValueSource(strings = {ReleaseInspector.SINGLE_NODE, ReleaseInspector.CLUSTER_NODE})
     void schedulesQueuesAndKafkaBatchesOfVersion060WorkAcrossTheUpgrade(String archive) throws Exception {
-        try (RestNode running = start("0.6.0", archive)) {
+        try (RestNode running = start("0.6.0", archive, "7d")) {
             Addresses node = running.addresses();
             KafkaChecks.assertMembersCommitWithoutRejoining(node, 0);
             KafkaChecks.assertMembersCommitWithoutRejoining(node, 1);
@@ -58,6 +60,7 @@ class ExpiringStateIT {
             running.advanceClock(Duration.ofDays(8));
             SchedulesAndQueuesChecks.assertSchedulesPublish(node.url(), 0);
             SchedulesAndQueuesChecks.assertSchedulesPublish(node.url(), 1);
+            SchedulesAndQueuesChecks.assertDeadLettersOutliveTheDefaultRetention(node.url());
         }
     }
 }

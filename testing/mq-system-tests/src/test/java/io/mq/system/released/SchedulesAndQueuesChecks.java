@@ -2,7 +2,6 @@ package io.mq.system.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.DayOfWeek;
@@ -71,12 +70,30 @@ final class SchedulesAndQueuesChecks {
                 "%s/api/v1/topics/%s/partitions/0/messages?encoding=utf8"
                         .formatted(url, SchedulesAndTimeLimits.scheduledTopic(runNumber)),
                 page -> {
-                    List<String> payloads = page.getAsJsonArray("messages").asList().stream()
-                            .map(JsonElement::getAsJsonObject)
-                            .map(message -> message.get("payload").getAsString())
-                            .toList();
-                    assertThat(payloads).containsOnlyOnce("rates").doesNotContain("never");
+                    List<String> payloads = payloads(page);
+                    // The manual run may have expired, and the missed occurrence must not follow it.
+                    assertThat(payloads).doesNotHaveDuplicates().doesNotContain("never");
                     return payloads.containsAll(List.of("stock", "sales"));
                 });
+    }
+
+    /** Call this after the upgrade, once the node's default retention has passed. */
+    static void assertDeadLettersOutliveTheDefaultRetention(String url) throws IOException, InterruptedException {
+        // This topic was written last, so the dead letters are older than its messages.
+        RestValues.await(
+                url + "/api/v1/topics/verbatim-1",
+                topic -> topic.get("messages").getAsLong() == 0);
+        for (int runNumber = 0; runNumber < 2; runNumber++) {
+            String deadLetters = "%s/api/v1/topics/%s.dlq/partitions/0/messages?encoding=utf8"
+                    .formatted(url, OldQueueRules.kept(url, runNumber).topic());
+            assertThat(payloads(RestValues.get(deadLetters, "").getAsJsonObject()))
+                    .containsExactly("unpaid");
+        }
+    }
+
+    private static List<String> payloads(JsonObject page) {
+        return page.getAsJsonArray("messages").asList().stream()
+                .map(message -> message.getAsJsonObject().get("payload").getAsString())
+                .toList();
     }
 }
