@@ -12,6 +12,11 @@ const MAGIC = 0x0142514d;
 const NO_TTL = 0x4c54544e;
 /** An upper bound of the tags and lengths of a record or a header. */
 const FRAMING_BYTES = 12;
+/** The server cannot refuse a batch for these headers, and would ignore or misread any other value. */
+const EXPIRY_HEADERS = [
+  ['mq.ttl', /^(0|[1-9]\d{0,14})$/, 'milliseconds'],
+  ['mq.expires', /^(0|[1-9]\d{12,14})$/, 'milliseconds since 1970'],
+] as const;
 
 export type Batch = pb.RecordBatch & { count: number };
 
@@ -43,6 +48,7 @@ export class Outgoing {
     this.payload = toBytes('payload', payload);
     this.key = key === undefined ? undefined : toBytes('key', key);
     this.headers = toHeaders(headers);
+    if (headers) checkExpiry(this.headers);
     if (ttl !== undefined) this.headers['mq.ttl'] = String(checkInteger('ttl', Math.ceil(checkNumber('ttl', ttl)), 1));
     if (priority !== undefined) this.headers['mq.priority'] = String(checkInteger('priority', priority, 0, 9));
     this.size = this.payload.length + (this.key?.length ?? 0);
@@ -93,6 +99,15 @@ function toHeaders(headers: PublishOptions['headers']): Record<string, string> {
   const byName = Object.fromEntries(pairs);
   if (Object.keys(byName).length < pairs.length) throw new TypeError('headers must not repeat a name');
   return byName;
+}
+
+function checkExpiry(headers: Record<string, string>): void {
+  for (const [name, pattern, unit] of EXPIRY_HEADERS) {
+    const value = headers[name];
+    if (typeof value === 'string' && !pattern.test(value)) {
+      throw new RangeError(`header '${name}' must be a whole number of ${unit}, but is '${value}'`);
+    }
+  }
 }
 
 function toBytes(name: string, value: unknown): Buffer {

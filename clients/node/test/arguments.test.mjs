@@ -68,6 +68,8 @@ test('arguments that would be ignored or misread are refused', async () => {
     () => client.publish('t', '', { headers: 'a' }),
     () => client.publish('t', '', { headers: Promise.resolve({}) }),
     () => client.publish('t', '', { headers: new Map([[{}, 'a']]) }),
+    () => client.publish('t', '', { headers: { 'mq.ttl': '1h' } }),
+    () => client.publish('t', '', { headers: { 'mq.expires': '1800000000' } }),
     () => client.publish('t', '', { ttl: new Date() }),
     () => client.worker('t', 'g', () => {}, 10),
     () => client.worker('t', 'g', () => {}, { priorityOrder: 'false' }),

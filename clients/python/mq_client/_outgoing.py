@@ -4,6 +4,7 @@ import asyncio
 import concurrent.futures
 import json
 import math
+import re
 import struct
 from collections.abc import Mapping, Sequence, Sized
 from datetime import datetime
@@ -19,6 +20,11 @@ from ._times import Seconds, duration, seconds, timestamp
 Payload = bytes | bytearray | memoryview | str | Mapping[str, Any] | list[Any]
 
 _CONTAINERS = (dict, list, tuple)
+# The server cannot refuse a batch for these headers, and would ignore or misread any other value.
+_EXPIRY_HEADERS = (
+    ("mq.ttl", re.compile("0|[1-9][0-9]{0,14}"), "milliseconds"),
+    ("mq.expires", re.compile("0|[1-9][0-9]{12,14}"), "milliseconds since 1970"),
+)
 _MAGIC = 0x0142514D
 _NO_TTL = 0x4C54544E
 # The tags of Records.records; of Record.payload, headers and key; and of a map entry's fields.
@@ -106,6 +112,9 @@ def _headers(given: Mapping[str, str] | None, ttl: Seconds | None, priority: int
         raise TypeError(f"headers must be a dict of strings, but has the type {type(given).__name__}") from None
     if isinstance(given, Sized) and len(headers) < len(given):
         raise ValueError("headers must not repeat a name")
+    for name, pattern, unit in _EXPIRY_HEADERS if headers else ():
+        if isinstance(value := headers.get(name), str) and not pattern.fullmatch(value):
+            raise ValueError(f"header {name!r} must be a whole number of {unit}, but is {value!r}")
     if ttl is not None:
         if not ttl:
             raise ValueError("ttl must be positive")

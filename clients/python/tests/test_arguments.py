@@ -48,6 +48,8 @@ class ArgumentsTest(unittest.TestCase):
             ("key", lambda: client.publish("t", "", key=1)),
             ("headers", lambda: client.publish("t", "", headers="a")),
             ("repeat", lambda: client.publish("t", "", headers=[("a", "1"), ("a", "2")])),
+            ("mq.ttl", lambda: client.publish("t", "", headers={"mq.ttl": "1h"})),
+            ("since 1970", lambda: client.publish("t", "", headers={"mq.ttl": "0", "mq.expires": "1800000000"})),
             ("delay", lambda: client.publish("t", "", delay=True)),
             ("priority", lambda: client.publish("t", "", priority=True)),
             ("datetime", lambda: client.publish("t", "", deliver_at=date.max)),
