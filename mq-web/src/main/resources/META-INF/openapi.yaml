@@ -237,7 +237,7 @@ paths:
         - $ref: '#/components/parameters/plan'
       responses:
         '200':
-          description: "The keys to destroy, or only the effects and the plan of a dry run"
+          description: "The keys to destroy, and the plan of a dry run"
           content:
             application/json:
               schema: { $ref: '#/components/schemas/ShreddedTopic' }

@@ -153,7 +153,7 @@ public final class AdminService extends AdminServiceImplBase {
                 () -> auth.currentSession()
                         .plans()
                         .shredTopic(request.getName(), PlanMessages.confirmation(false, request.getPlan())),
-                shredded -> TopicMessages.toProto(shredded.result().orElseThrow()));
+                shredded -> TopicMessages.toProto(shredded.result()));
     }
 
     @Override

@@ -349,7 +349,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void plan(PlanRequest request, StreamObserver<PlanResponse> caller) {
         PlanSession plans = auth.currentSession().plans();
-        responses.send(caller, () -> PlannedCalls.plan(plans, request), Function.identity());
+        responses.send(caller, () -> PlannedCalls.plan(plans, request), PlanMessages::toProto);
     }
 
     private static PlannedCalls planned(Session session) {

@@ -19,7 +19,6 @@ import io.mq.proto.AlterTopicRequest;
 import io.mq.proto.DeleteConsumerGroupRequest;
 import io.mq.proto.DeleteTopicRequest;
 import io.mq.proto.PlanRequest;
-import io.mq.proto.PlanResponse;
 import io.mq.proto.PruneConsumerGroupsRequest;
 import io.mq.proto.RedriveRequest;
 import io.mq.proto.SeekRequest;
@@ -33,9 +32,9 @@ import java.util.concurrent.CompletableFuture;
  */
 record PlannedCalls(PlanSession plans, boolean isDryRun) {
 
-    static CompletableFuture<PlanResponse> plan(PlanSession plans, PlanRequest request) {
+    static CompletableFuture<? extends Planned<?>> plan(PlanSession plans, PlanRequest request) {
         PlannedCalls dryRun = new PlannedCalls(plans, true);
-        CompletableFuture<? extends Planned<?>> planned = switch (request.getActionCase()) {
+        return switch (request.getActionCase()) {
             case DELETE_TOPIC -> dryRun.deleteTopic(request.getDeleteTopic());
             case SHRED_TOPIC ->
                 plans.shredTopic(
@@ -48,7 +47,6 @@ record PlannedCalls(PlanSession plans, boolean isDryRun) {
             case REDRIVE -> dryRun.redrive(request.getRedrive());
             case ACTION_NOT_SET -> throw Bounds.invalid("action", "is not set; give the request to plan");
         };
-        return planned.thenApply(PlanMessages::toProto);
     }
 
     private Confirmation confirmation(String plan) {

@@ -126,7 +126,8 @@ public final class QueueCalls {
                                                 BacklogMessages.request(request))
                                 : new PlannedCalls(session.plans(), false)
                                         .redrive(request)
-                                        .thenApply(started -> started.result().job()),
+                                        .thenApplyAsync(
+                                                started -> started.result().job(), responses.loop()),
                         BacklogMessages::toProto));
         methods.replace(
                 MessageQueueServiceGrpc.getCancelScheduledMethod(),

@@ -149,8 +149,7 @@ public class GroupsResource {
     @Path("{group}")
     public CompletionStage<Response> delete(@PathParam("group") String group, @BeanParam PlanParameters parameters) {
         return responder.of(
-                session.plans().deleteGroup(group, parameters.confirmation()),
-                planned -> PlanParameters.respond(planned, deleted -> Response.noContent()));
+                session.plans().deleteGroup(group, parameters.confirmation()), PlanParameters::planOrNoContent);
     }
 
     @GET

@@ -145,8 +145,7 @@ public class TopicsResource {
     @Path("{topic}")
     public CompletionStage<Response> delete(@PathParam("topic") String topic, @BeanParam PlanParameters parameters) {
         return responder.of(
-                session.plans().deleteTopic(topic, parameters.confirmation()),
-                planned -> PlanParameters.respond(planned, deleted -> Response.noContent()));
+                session.plans().deleteTopic(topic, parameters.confirmation()), PlanParameters::planOrNoContent);
     }
 
     @POST
@@ -182,10 +181,8 @@ public class TopicsResource {
     @POST
     @Path("{topic}/shred")
     @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
-    public CompletionStage<Response> shred(@PathParam("topic") String topic, @BeanParam PlanParameters parameters) {
-        return responder.of(
-                session.plans().shredTopic(topic, parameters.confirmation()),
-                planned -> PlanParameters.respond(
-                        planned, shredded -> Response.ok(ShreddedTopic.of(shredded.orElseThrow()))));
+    public CompletionStage<ShreddedTopic> shred(
+            @PathParam("topic") String topic, @BeanParam PlanParameters parameters) {
+        return responder.of(session.plans().shredTopic(topic, parameters.confirmation()), ShreddedTopic::of);
     }
 }

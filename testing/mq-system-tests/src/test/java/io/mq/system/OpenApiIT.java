@@ -248,6 +248,7 @@ class OpenApiIT {
         call(200, "GET", a + "/why?user=u&operation=publish&resource=topic:t");
         call(404, "DELETE", a + "/rules/none");
         call(200, "PUT", a + "/quotas", JSON, "{\"role\":\"viewer\",\"consumeBytes\":1048576,\"topics\":3}");
+        call(200, "PATCH", a + "/quotas", JSON, "{\"role\":\"viewer\",\"remove\":[\"topics\"]}");
         call(200, "GET", a + "/quotas");
         call(204, "DELETE", a + "/quotas?role=viewer");
         call(
@@ -283,7 +284,9 @@ class OpenApiIT {
         call(200, "POST", t + "/purge", JSON, "{}");
         call(201, "POST", t + "/messages/batch?encoding=utf8", "application/x-ndjson", "{\"payload\":\"Hi\"}\n");
         call(409, "POST", t + "/shred");
-        call(204, "DELETE", t);
+        String plan = member("plan", call(200, "DELETE", t + "?dryRun=true", "", ""));
+        call(409, "PATCH", t, JSON, "{\"plan\":\"" + plan + "\"}");
+        call(204, "DELETE", t + "?plan=" + plan);
 
         assertThat(called).isEqualTo(operations());
     }
@@ -333,7 +336,8 @@ class OpenApiIT {
         assertThat(new NodeApi(client).health().getReady()).isTrue();
         assertThat(new ClusterApi(client).describeCluster().getNodes()).hasSize(1);
         assertThat(new MetricsApi(client).metrics()).contains("topic=\"generated\"");
-        topics.deleteTopic("generated");
+        groups.resumeGroup("readers");
+        call(204, "DELETE", "/api/v1/topics/generated");
         assertThatThrownBy(() -> topics.describeTopic("generated")).isInstanceOfSatisfying(ApiException.class, e -> {
             assertThat(e.getCode()).isEqualTo(404);
             assertThat(e.getResponseBody()).contains("TOPIC_NOT_FOUND");

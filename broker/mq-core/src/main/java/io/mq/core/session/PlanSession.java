@@ -90,8 +90,7 @@ public final class PlanSession {
                 planned -> session.deleteTopic(name));
     }
 
-    /** The result of a dry run is empty. */
-    public CompletableFuture<Planned<Optional<Shredded>>> shredTopic(String name, Confirmation confirmation) {
+    public CompletableFuture<Planned<Shredded>> shredTopic(String name, Confirmation confirmation) {
         session.requireMayShred(name);
         Effect rotation = new Effect(
                 Effect.Kind.SETTING,
@@ -100,10 +99,10 @@ public final class PlanSession {
         return run(
                 confirmation,
                 () -> broker.shredder()
-                        .validate(name)
-                        .thenCompose(valid -> planDeletion("shred", name, List.of(rotation)))
-                        .thenApply(deletion -> new Planned<>(Optional.<Shredded>empty(), deletion.plan())),
-                planned -> session.shredTopic(name).thenApply(Optional::of));
+                        .preview(name)
+                        .thenCompose(preview -> planDeletion("shred", name, List.of(rotation))
+                                .thenApply(deletion -> new Planned<>(preview, deletion.plan()))),
+                planned -> session.shredTopic(name));
     }
 
     private CompletableFuture<Planned<Topic>> planDeletion(String action, String name, List<Effect> further) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
+import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings.Change;
 import io.mq.core.message.TopicConfig;
@@ -154,6 +155,28 @@ class PlanSessionTest extends SessionFixture {
         assertThat(alter(TopicSetting.RETENTION, TopicConfig.FOREVER).plan().effects())
                 .isEmpty();
         assertThat(admin.describeTopic("news").topic().config()).isEqualTo(TopicConfig.DEFAULTS);
+    }
+
+    @Test
+    void endingCompactionOrKeepUnsettledCountsWhatRetentionThenDeletes() {
+        publish(2);
+        alter(TopicSetting.KEEP_UNSETTLED, true).apply(Confirmation.NONE).join();
+        alter(TopicSetting.RETENTION, Duration.ofHours(1))
+                .apply(Confirmation.NONE)
+                .join();
+        fixture.passTime(Duration.ofHours(2));
+        assertThat(texts(alter(TopicSetting.KEEP_UNSETTLED, false).plan())).endsWith("Deletes 2 messages now.");
+
+        admin.alterTopic(
+                        "news",
+                        0,
+                        TopicConfig.DEFAULTS
+                                .with(TopicSetting.KEEP_UNSETTLED, false)
+                                .with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT))
+                .join();
+        assertThat(texts(
+                        alter(TopicSetting.CLEANUP_POLICY, CleanupPolicy.DELETE).plan()))
+                .endsWith("Deletes up to 2 messages now.");
     }
 
     @Test

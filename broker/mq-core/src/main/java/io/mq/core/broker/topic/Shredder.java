@@ -49,19 +49,20 @@ public final class Shredder {
      * the call fails with {@link Reason#MASTER_KEY_MISSING} and deletes nothing.
      */
     public CompletableFuture<Shredded> shred(String name) {
-        return validate(name)
+        return preview(name)
                 .thenCompose(valid -> topics.delete(name))
                 .thenCompose(deleted -> changeMasterKey(name))
                 .thenCompose(masterKeyId ->
                         awaitRotation(POLLS_MAX).thenApply(isComplete -> result(name, masterKeyId, isComplete)));
     }
 
-    /** Fails as {@link #shred} would, but changes nothing. */
-    public CompletableFuture<Void> validate(String name) {
-        return shards.caughtUp().thenRun(() -> {
+    /** Returns or fails as {@link #shred} would, but changes nothing. */
+    public CompletableFuture<Shredded> preview(String name) {
+        return shards.caughtUp().thenApply(done -> {
             Topic topic = shards.state().requireTopic("name", name);
-            requireSpareKey();
+            long spare = requireSpareKey();
             requireNoPlainObjects(topic);
+            return result(name, spare, false);
         });
     }
 
