@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,12 +33,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that this version reads all data of the released versions and keeps their interfaces compatible. Real servers
- * open the newest release's data, and their interfaces are compared with every release. Older data opens in this JVM.
+ * Tests that this version reads all data of the released versions and keeps their interfaces compatible. The nodes
+ * that open the newest release's data are compared with every release. Its single node is a real server, and all others
+ * run in this JVM.
  */
 class ReleasedIT {
 
     private static final Map<String, Integer> FEATURE_LEVELS = Map.of("0.4.0", 8, "0.5.0", 9, "0.6.0", 10);
+
+    /** The only metric that a node in this JVM lacks. */
+    private static final String LAUNCHER_METRIC = "jvm_memory_pool_allocated_bytes_total";
 
     @TempDir
     private Path work;
@@ -106,13 +111,17 @@ class ReleasedIT {
         }
     }
 
-    /** Compares everything with the newest release, and the named files with the older ones. */
-    private static void assertKeptSinceEveryRelease(Map<String, Promises> found, String... files) throws IOException {
+    /** Compares everything with the newest release, and the named file with the older ones. */
+    private static void assertKeptSinceEveryRelease(Map<String, Promises> found, String file) throws IOException {
         assertKept(NEWEST, found);
         for (String release : olderReleases()) {
-            for (String file : files) {
-                assertKept(release, Map.of(file, found.get(file)));
-            }
+            assertKept(release, Map.of(file, found.get(file)));
+        }
+    }
+
+    private static void assertMetricsKept(Promises found, Predicate<String> isChecked) throws IOException {
+        for (String release : RELEASES) {
+            assertKept(release, Map.of("metrics.txt", found), isChecked);
         }
     }
 
@@ -129,18 +138,19 @@ class ReleasedIT {
                             node, Optional.of(arguments -> mq.run(arguments).ok())),
                     "commands.txt");
             assertWorkContinues(NEWEST, node);
+            assertMetricsKept(ReleaseInspector.metrics(node, LAUNCHER_METRIC), LAUNCHER_METRIC::equals);
         }
     }
 
     @Test
-    void clusterServerKeepsTheNewestDataAndTheInterfacesOfEveryRelease() throws Exception {
+    void clusterNodeKeepsTheNewestDataAndTheInterfacesOfEveryRelease() throws Exception {
         ReleaseInspector inspector = inspectorOf(NEWEST);
-        ServerOptions options = inspector.clusterNode();
-        try (ServerProcess server = ServerProcess.start(options)) {
-            ReleaseInspector.awaitMember(server);
-            Addresses node = Addresses.of(server, options);
+        try (RestNode running = RestNode.start(inspector.clusterNode())) {
+            Addresses node = running.addresses();
             assertKept(NEWEST, ReleaseInspector.inspectKafka(node));
-            assertKeptSinceEveryRelease(inspector.inspectClusterNode(node), "cluster-rest.txt", "metrics.txt");
+            Map<String, Promises> found = new HashMap<>(inspector.inspectClusterNode(node));
+            assertMetricsKept(found.remove("metrics.txt"), metric -> !metric.equals(LAUNCHER_METRIC));
+            assertKeptSinceEveryRelease(found, "cluster-rest.txt");
             assertWorkContinues(NEWEST, node);
         }
     }
@@ -167,7 +177,7 @@ class ReleasedIT {
         ReleaseInspector inspector = inspectorOf(release);
         try (RestNode node = RestNode.start(inspector.clusterNode())) {
             Map<String, Promises> found = new HashMap<>(inspector.inspectClusterNode(node.addresses()));
-            // One metric needs the launcher, so the test of the real server compares every release's metrics.
+            // The tests of the newest data compare every release's metrics.
             found.remove("metrics.txt");
             assertKept(release, found);
             assertWorkContinues(release, node.addresses());

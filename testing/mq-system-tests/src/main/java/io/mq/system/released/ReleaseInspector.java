@@ -87,7 +87,7 @@ public final class ReleaseInspector {
                 "cluster-rest.txt",
                 RestPromises.of(node.url(), headings("cluster-rest.txt")),
                 "metrics.txt",
-                MetricPromises.of(metrics(node)));
+                metrics(node, "mq_group_lag_seconds"));
     }
 
     /** Call this before {@link #inspectClusterNode}, so that the metrics include a Kafka request. */
@@ -178,7 +178,7 @@ public final class ReleaseInspector {
      * Waits until the node passes its readiness check. The "is ready" line on standard output is not enough, because a
      * cluster node prints it before a leader is elected.
      */
-    public static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
+    static void awaitMember(ServerProcess server) throws IOException, InterruptedException {
         HttpResponse<String> health =
                 poll(server.httpUrl() + "/health/ready", response -> response.statusCode() == 200);
         if (health.statusCode() != 200) {
@@ -188,13 +188,14 @@ public final class ReleaseInspector {
     }
 
     /**
-     * Returns the metrics page. A node omits {@code mq_group_lag_seconds} when sampling it takes too long, so this
-     * method polls until that metric appears. After a timeout it returns the incomplete page, and the comparison with
-     * the release reports the missing metric.
+     * Returns the metrics once they have a sample of the given one. For example, a node omits
+     * {@code mq_group_lag_seconds} when sampling it takes too long. After a timeout this method returns the incomplete
+     * page, and the comparison with the release reports the missing metric.
      */
-    private static String metrics(Addresses node) throws IOException, InterruptedException {
-        return poll(node.url() + "/metrics", response -> response.body().contains("mq_group_lag_seconds{"))
-                .body();
+    public static Promises metrics(Addresses node, String awaited) throws IOException, InterruptedException {
+        return MetricPromises.of(
+                poll(node.url() + "/metrics", response -> response.body().contains(awaited + "{"))
+                        .body());
     }
 
     /** Returns the first response that matches, or the last one after the timeout. */

@@ -26,8 +26,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class CompactionAndJobsChecks {
 
-    /** Compaction of new messages waits for this interval. */
-    static final Map<String, String> SETTINGS = Map.of("mq.retention.interval", "500ms");
+    /** Compaction waits for both of these intervals. */
+    static final Map<String, String> SETTINGS =
+            Map.of("mq.retention.interval", "100ms", "mq.checkpoint.interval", "200ms");
 
     /** Longer than the rate limit delays a delivery. */
     private static final Duration BRIEFLY =

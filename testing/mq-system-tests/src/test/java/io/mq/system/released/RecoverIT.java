@@ -136,4 +136,15 @@ class RecoverIT {
             CompactionAndJobsChecks.assertUsable(node.addresses(), 0);
         }
     }
+
+    @Tag("campaign")
+    @Test
+    void schedulesQueuesAndKafkaBatchesOfVersion060SurviveARecovery() throws Exception {
+        ReleaseInspector release = inspectorOf("0.6.0");
+        try (RestNode node = rebuild(release, false, release.soonAfterRecording(), Map.of())) {
+            // The second set of data is only in the Raft log.
+            KafkaChecks.assertBatchesKeepTheirCodecs(node.addresses(), 1);
+            SchedulesAndQueuesChecks.assertUsable(node.addresses().url(), 1);
+        }
+    }
 }
