@@ -8,6 +8,9 @@ export function bytesOf(base64, bytesMax = Infinity) {
   return new Uint8Array(binary.length).map((_, i) => binary.charCodeAt(i));
 }
 
+export const base64Of = text =>
+  btoa(Array.from(new TextEncoder().encode(text), byte => String.fromCharCode(byte)).join(''));
+
 /** The size of a message's whole payload. */
 export const sizeOf = ({ payload, payloadBytes }) =>
   payloadBytes ?? Math.floor(payload.replaceAll('=', '').length * 3 / 4);

@@ -11,7 +11,7 @@ import { PAGE_SIZE, Pager, SearchBox } from '../../ui/list.js';
 import { Card, Empty, Loaded, Text } from '../../ui/parts.js';
 import { download } from '../../ui/takeaway.js';
 import { ProtobufButton } from '../protobuf/choice.js';
-import { contentOf, draftOf, Editor } from './editor.js';
+import { draftOf, editOf, Editor } from './editor.js';
 import { Content, Panel } from './panel.js';
 import { MessageTable, placeOf } from './table.js';
 
@@ -131,15 +131,14 @@ const Opened = ({ topic, message, children }) => html`
   <//>`;
 
 function Edit({ queue, message }) {
-  const [draft, setDraft] = useState(() => draftOf({ ...message, key: undefined }));
+  const [original] = useState(() => draftOf({ ...message, key: undefined }));
+  const [draft, setDraft] = useState(original);
   async function save() {
-    const content = contentOf(draft);
-    const removeHeaders = Object.keys(message.headers).filter(name => !Object.hasOwn(content.headers, name));
-    const target = `${queuePath(queue)}/messages/${message.partition}/${message.offset}`;
-    // Setting an unchanged header would drop its other values, and setting a payload would end a tombstone.
-    const headers = Object.fromEntries(Object.entries(content.headers).filter(([name, value]) => message.headers[name] !== value));
-    const payload = message.tombstone && content.payload === '' ? undefined : content.payload;
-    await api.patch(target, { ...content, payload, headers, removeHeaders });
+    const edit = editOf(original, draft);
+    if (edit.payload === undefined && edit.headerList.length + edit.removeHeaders.length === 0) {
+      return 'Nothing was changed';
+    }
+    await api.patch(`${queuePath(queue)}/messages/${message.partition}/${message.offset}`, edit);
     return `Saved message ${placeOf(message)}`;
   }
   return html`

@@ -5,6 +5,8 @@ import { Field } from '../../ui/form.js';
 import { html } from '../../ui/html.js';
 import { contentOf, draftOf, Editor } from '../messages/editor.js';
 
+/** @typedef {{name: string, value: string}} Header */
+
 const KINDS = [['cron', 'By a cron expression'], ['every', 'At an interval']];
 const MISSED = [['one', 'Publish the latest'], ['none', 'Publish none']];
 
@@ -19,7 +21,12 @@ export function Declare({ topic: initialTopic }) {
     if (await api.get(target).catch(problem => (problem.status === 404 ? null : Promise.reject(problem)))) {
       throw new Error('the topic already has a schedule with this name; choose another name, or delete that schedule');
     }
-    await api.put(target, { ...contentOf(draft), ...options });
+    const { headerList, ...content } = contentOf(draft);
+    const headers = Object.fromEntries(headerList.map((/** @type {Header} */ header) => [header.name, header.value]));
+    if (Object.keys(headers).length < headerList.length) {
+      throw new Error('a schedule cannot repeat a header; give each name once');
+    }
+    await api.put(target, { ...content, headers, ...options });
     return `Created schedule ${name}`;
   }
   return html`
@@ -34,13 +41,7 @@ export function Declare({ topic: initialTopic }) {
           <${Field} name="cron" label="Cron expression" hint="Such as 30 2 * * MON-FRI." required />
           <${Field} name="timeZone" label="Time zone" initial=${Intl.DateTimeFormat().resolvedOptions().timeZone} />`}
       </div>
-      <${Editor} draft=${draft} onChange=${setDraft} />
-      <details>
-        <summary>Key, time to live</summary>
-        <div class="fields">
-          <${Field} name="key" label="Key" hint="In the payload's encoding." />
-          <${Field} name="ttl" label="Time to live" hint="Such as 5m or 7d." />
-        </div>
-      </details>
+      <${Editor} draft=${draft} onChange=${setDraft} hasKey />
+      <${Field} name="ttl" label="Time to live" hint="Such as 5m or 7d." />
     <//>`;
 }

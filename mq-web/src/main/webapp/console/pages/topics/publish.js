@@ -21,7 +21,7 @@ export function Publish({ topic, message }) {
   async function publish({ to = topic, id, priority, ...options }) {
     const body = { ...contentOf(draft), ...extrasOf(draft), ...options };
     if (priority) {
-      body.headers['mq.priority'] = priority;
+      body.headers = { 'mq.priority': priority };
     }
     // A display string (RFC 9651) can hold any character.
     const headers = id && { 'Idempotency-Key': `%"${encodeURIComponent(id)}"` };
@@ -37,7 +37,7 @@ export function Publish({ topic, message }) {
   }
   return html`
     <${FormDialog} title=${message ? 'Publish again' : `Publish to ${topic}`} submit="Publish" action=${publish}>
-      <${Editor} draft=${draft} onChange=${setDraft} hasKey />
+      <${Editor} draft=${draft} onChange=${setDraft} hasKey hasTombstone />
       ${message && html`<${Field} name="to" label="Topic" initial=${topic} required />`}
       <details>
         <summary>Partition, delay, time to live, priority, id</summary>

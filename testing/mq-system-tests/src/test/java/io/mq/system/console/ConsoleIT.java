@@ -168,6 +168,11 @@ class ConsoleIT {
     }
 
     @Test
+    void editedMessageKeepsEveryUntouchedByte() {
+        new RecordConsoleChecks(browser, api).editKeepsLineEndsAndRepeatedHeaders();
+    }
+
+    @Test
     void doubleClickAndHeldKeyActOnce() {
         new FormConsoleChecks(browser, api).repeatDoesNotUndoAToggle();
     }

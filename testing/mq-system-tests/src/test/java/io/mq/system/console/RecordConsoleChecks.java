@@ -1,6 +1,9 @@
 package io.mq.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.openqa.selenium.Keys.DOWN;
+import static org.openqa.selenium.Keys.END;
+import static org.openqa.selenium.Keys.ENTER;
 import static org.openqa.selenium.Keys.SPACE;
 
 import com.google.gson.JsonObject;
@@ -63,10 +66,52 @@ record RecordConsoleChecks(Browser browser, Api api) {
 
         browser.open("dead-letters/appliers/changes?message=0:0")
                 .press("Edit")
+                .fill("Name of header 5", "checked")
                 .press("Save")
                 .sees("Before it was edited");
 
         assertIsTheTombstone(Api.first(api.get(dead), "messages"));
+    }
+
+    void editKeepsLineEndsAndRepeatedHeaders() {
+        List<Map<String, String>> headers = List.of(
+                Map.of("name", "hop", "value", "first"),
+                Map.of("name", "hop", "value", "two\r\nlines"),
+                Map.of("name", "id", "base64", "AP8="));
+        api.createTopic("letters");
+        api.call(
+                "POST",
+                "topics/letters/messages",
+                Map.of("key", "k\n1", "payload", "a\r\nb\nc\rd", "encoding", "utf8", "headerList", headers));
+        api.reject("letters", "readers", "unreadable");
+
+        browser.open("topics/letters?message=0:0").press("Publish again");
+        appendToPayloadAndHeader();
+        browser.focus("Key and payload are written as")
+                .keys(END)
+                .press("Publish")
+                .sees("offset 1");
+        assertIsEdited("topics/letters/partitions/0/messages?offset=1&encoding=utf8");
+
+        browser.open("dead-letters/readers/letters?message=0:0").press("Edit");
+        appendToPayloadAndHeader();
+        browser.press("Save").sees("Before it was edited");
+        assertIsEdited("topics/letters/groups/readers/messages?state=dead&encoding=utf8");
+    }
+
+    private void appendToPayloadAndHeader() {
+        browser.focus("Payload").keys(DOWN, DOWN, DOWN, END, ENTER, "é");
+        browser.focus("Value of header 2").keys(END, "!");
+    }
+
+    private void assertIsEdited(String target) {
+        JsonObject message = Api.first(api.get(target), "messages");
+        assertThat(message.get("key").getAsString()).isEqualTo("k\n1");
+        assertThat(message.get("payload").getAsString()).isEqualTo("a\r\nb\nc\rd\r\né");
+        assertThat(message.getAsJsonArray("headerList")).hasSize(3);
+        assertThat(message.get("headerList").toString())
+                .containsSubsequence("first", "two\\r\\nlines!")
+                .contains("AP8=");
     }
 
     private static void assertIsTheTombstone(JsonObject message) {
