@@ -38,8 +38,8 @@ export const badges = names => names.map(name => html`<${Badge}>${name}<//>`);
 export const subjectOf = ({ user, role }) => (user ? `user:${user}` : `role:${role}`);
 
 /** Gives a form the values `kind` and `name`. */
-export const SubjectFields = ({ user, role }) => html`
+export const SubjectFields = () => html`
   <div class="fields">
-    <${Field} name="kind" label="For" initial=${role && 'role'} options=${[['user', 'A user'], ['role', 'A role']]} />
-    <${Field} name="name" label="Name" initial=${user ?? role} required />
+    <${Field} name="kind" label="For" options=${[['user', 'A user'], ['role', 'A role']]} />
+    <${Field} name="name" label="Name" required />
   </div>`;

@@ -1,6 +1,6 @@
 import { api, withQuery } from '../../api/client.js';
 import { FormDialog, Opener } from '../../ui/dialog.js';
-import { Field } from '../../ui/form.js';
+import { changesOf, Field } from '../../ui/form.js';
 import { bytes, count } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { buttons, figure } from '../../ui/table.js';
@@ -30,15 +30,29 @@ export const Quotas = () => html`
   <${Entries} noun="quota" columns=${COLUMNS} rowKey=${subjectOf} adding=${SetQuota}
       command="mq access set-quota role:publisher --publish-bytes 10000000" />`;
 
+/** Adding a quota for a user or role that has one keeps its other bounds. */
 function SetQuota(quota) {
-  const save = ({ kind, name, ...bounds }) =>
-    api.put('access/quotas', { [kind]: name, ...bounds }).then(() => `Set the quota of ${name}`);
+  const { user, role } = quota;
+  const isNew = !user && !role;
+  async function save({ kind, name, ...typed }) {
+    const changes = Object.entries(changesOf(BOUNDS.map(([, bound]) => bound), typed, quota));
+    if (changes.length === 0) {
+      return 'Nothing was changed';
+    }
+    const saved = await api.patch('access/quotas', {
+      ...(isNew ? { [kind]: name } : { user, role }),
+      ...Object.fromEntries(changes.filter(([, max]) => max !== '')),
+      remove: changes.filter(([, max]) => max === '').map(([bound]) => bound),
+    });
+    return `Set the quota of ${subjectOf(saved)}`;
+  }
   return html`
-    <${FormDialog} title="Set a quota" submit="Save" action=${save}>
-      <${SubjectFields} ...${quota} />
+    <${FormDialog} title=${isNew ? 'Add a quota' : `Edit the quota of ${subjectOf(quota)}`} submit="Save" action=${save}>
+      ${isNew && html`<p>An existing quota keeps the bounds that you leave empty.</p><${SubjectFields} />`}
       <div class="fields">
         ${BOUNDS.map(([label, name]) => html`
-          <${Field} name=${name} label=${label} initial=${quota[name]} inputmode="numeric" placeholder="No bound" />`)}
+          <${Field} name=${name} label=${label} initial=${quota[name]} inputmode="numeric"
+              placeholder=${isNew ? null : 'No bound'} />`)}
       </div>
     <//>`;
 }

@@ -43,7 +43,14 @@ function AddUser() {
 
 function EditUser({ user }) {
   async function save({ password, roles }) {
-    await api.patch(path`access/users/${user.name}`, { password, roles: rolesIn(roles) });
+    const typed = rolesIn(roles);
+    const addRoles = typed.filter(role => !user.roles.includes(role));
+    const removeRoles = user.roles.filter(role => !typed.includes(role));
+    const hasOtherRoles = addRoles.length + removeRoles.length > 0;
+    if (!hasOtherRoles && !password) {
+      return 'Nothing was changed';
+    }
+    await api.patch(path`access/users/${user.name}`, { password, ...(hasOtherRoles && { addRoles, removeRoles }) });
     return `Saved ${user.name}`;
   }
   return html`

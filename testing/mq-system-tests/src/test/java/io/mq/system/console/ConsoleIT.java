@@ -3,6 +3,7 @@ package io.mq.system.console;
 import static io.mq.system.console.Browser.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.openqa.selenium.Keys.BACK_SPACE;
 import static org.openqa.selenium.Keys.ENTER;
 import static org.openqa.selenium.Keys.ESCAPE;
 import static org.openqa.selenium.Keys.SPACE;
@@ -439,7 +440,27 @@ class ConsoleIT {
         browser.keys(ENTER).sees("user:root", "50,000").check("access-quotas");
         browser.use(ScreenProfile.NARROW_DARK).check("access-quotas");
 
+        browser.press("Add quota")
+                .fill("Name", "root")
+                .fill("Topics", "700")
+                .keys(ENTER)
+                .sees("50,000", "700");
+        browser.press("Edit quota of user:root").fill("Topics", BACK_SPACE.toString());
+        api.call("PATCH", "access/quotas", Map.of("user", "root", "publishMessages", 60_000));
+        browser.keys(ENTER).seesNo("700", "Cancel").sees("60,000");
+
         browser.press("Delete quota of user:root").press("Delete").sees("No quotas yet");
+    }
+
+    @Test
+    void editOfAUserKeepsRolesThatWereChangedMeanwhile() {
+        api.call("POST", "access/users", Map.of("name", "ravi", "roles", List.of("operator", "viewer")));
+        browser.open("access/users").reload().press("Edit ravi").fill("Roles", "operator, publisher");
+
+        api.call("PATCH", "access/users/ravi", Map.of("roles", List.of("consumer", "viewer")));
+
+        browser.keys(ENTER).sees("Saved ravi");
+        assertThat(api.get("access/users").toString()).contains("[\"consumer\",\"publisher\"]");
     }
 
     @Test
