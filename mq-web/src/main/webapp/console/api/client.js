@@ -5,9 +5,9 @@ const TIMEOUT_MILLIS = 45_000;
 
 /** What the node has refused (RFC 9457); with the status 0, that it has not answered. */
 class Problem extends Error {
-  constructor({ status, detail, metadata }) {
+  constructor({ status, detail, reason, metadata, effects, plan }) {
     super(detail);
-    Object.assign(this, { status, field: metadata?.field });
+    Object.assign(this, { status, reason, field: metadata?.field, effects, plan });
   }
 
   /** Whether the same request may succeed later. */

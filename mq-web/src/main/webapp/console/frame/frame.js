@@ -66,6 +66,11 @@ function Warning() {
     addEventListener('hashchange', () => setText(undefined), { signal: listening.signal });
     return () => listening.abort();
   }, []);
+  useLayoutEffect(() => {
+    if (text) {
+      scrollTo(0, 0);
+    }
+  }, [text]);
   return text && html`<${Notice} text=${text} />`;
 }
 

@@ -40,18 +40,27 @@ export const FormDialog = ({ title, children, ...form }) => html`
     <${Form} label=${title} onDone=${closeDialog} onCancel=${closeDialog} ...${form}>${children}<//>
   <//>`;
 
+export function TypedName({ name }) {
+  useLayoutEffect(() => host.querySelector('[name="typed"]').focus(), []);
+  return html`<${Field} name="typed" label="Type ${name} to confirm" required />`;
+}
+
+export function requireName(name, typed) {
+  if (typed?.trim() !== name) {
+    throw new Error(`that is another name; type ${name} to go on`);
+  }
+}
+
 /** Says what will happen before it does. What cannot be undone has a `name`, which has to be typed. */
 export function Confirmation({ name, action, children, ...dialog }) {
   function confirmed({ typed }) {
-    if (typed?.trim() !== name) {
-      throw new Error(`that is another name; type ${name} to go on`);
-    }
+    requireName(name, typed);
     return action();
   }
   return html`
     <${FormDialog} tone="danger" action=${confirmed} ...${dialog}>
       <p>${children}</p>
-      ${name && html`<${Field} name="typed" label="Type ${name} to confirm" required />`}
+      ${name && html`<${TypedName} name=${name} />`}
     <//>`;
 }
 

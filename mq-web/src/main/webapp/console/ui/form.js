@@ -55,7 +55,7 @@ export function Form({
       setState({});
       // Another dialog may have taken the place of this one.
       if (form.isConnected) {
-        onDone?.();
+        onDone?.(done);
       }
       report(done);
     } catch (failure) {

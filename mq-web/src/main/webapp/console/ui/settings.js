@@ -4,6 +4,7 @@ import { FormDialog, Opener } from './dialog.js';
 import { changesOf, Field } from './form.js';
 import { html } from './html.js';
 import { Card, Text } from './parts.js';
+import { PlanDialog } from './plan.js';
 import { Table } from './table.js';
 
 const unset = setting => (setting.mayBeEmpty ? 'None' : 'Default');
@@ -23,23 +24,26 @@ export const SettingFields = ({ settings, values = {} }) => html`
     ${settings.map(setting => html`<${SettingField} setting=${setting} value=${values[setting.name]} />`)}
   </div>`;
 
-function Edit({ settings, values, save }) {
-  async function saveChanges(typed) {
+function Edit({ settings, values, save, hasPlan }) {
+  function requestOf(typed) {
     const changes = changesOf(settings.map(({ name }) => name), typed, values);
-    if (Object.keys(changes).length === 0) {
-      return 'Nothing was changed';
-    }
-    await save(changes);
-    return 'Saved the settings';
+    return Object.keys(changes).length > 0 ? changes : undefined;
   }
-  return html`
-    <${FormDialog} title="Edit settings" submit="Save" action=${saveChanges}>
-      <${SettingFields} settings=${settings} values=${values} />
-    <//>`;
+  const done = () => 'Saved the settings';
+  const action = typed => (requestOf(typed) ? save(requestOf(typed)).then(done) : 'Nothing was changed');
+  const fields = html`<${SettingFields} settings=${settings} values=${values} />`;
+  return hasPlan
+    ? html`
+      <${PlanDialog} title="Edit settings" ask="Save" submit="Save anyway" ifHarmless="proceed" requestOf=${requestOf}
+          send=${save} done=${done}>${fields}<//>`
+    : html`<${FormDialog} title="Edit settings" submit="Save" action=${action}>${fields}<//>`;
 }
 
-/** Without `save`, they can only be read. `values` are edited, and `effective` values are shown with their `sources`. */
-export function SettingsCard({ settings, values, effective = values, sources = {}, save }) {
+/**
+ * Without `save`, they can only be read. With `hasPlan`, `save` also gets the step of a {@link PlanDialog}. `values` are
+ * edited, and `effective` values are shown with their `sources`.
+ */
+export function SettingsCard({ settings, values, effective = values, sources = {}, save, hasPlan }) {
   function shown(setting) {
     const value = String(effective[setting.name] ?? '');
     const text = setting.format?.(Number(value)) ?? new Map(setting.options).get(value) ?? value;
@@ -52,7 +56,7 @@ export function SettingsCard({ settings, values, effective = values, sources = {
     { label: 'Value', look: 'prose', cell: shown },
     { label: 'Meaning', look: 'minor muted prose', cell: setting => setting.hint },
   ];
-  const edit = save && html`<${Opener} dialog=${Edit} with=${{ settings, values, save }}>Edit settings<//>`;
+  const edit = save && html`<${Opener} dialog=${Edit} with=${{ settings, values, save, hasPlan }}>Edit settings<//>`;
   return html`
     <${Card} title="Settings" aside=${edit}><${Table} label="Settings" columns=${columns} rows=${settings} /><//>`;
 }

@@ -1,12 +1,11 @@
-/** Shows which dead letters a filter matches, or which patterns are nearest if it matches none. */
+/** The patterns of dead letters' reasons, and the nearest ones for a filter that matches none. */
 
 import { useEffect, useState } from 'preact/hooks';
 import { api } from '../../api/client.js';
 import { linkWith } from '../../frame/router.js';
-import { Dialog, openDialog } from '../../ui/dialog.js';
 import { count } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
-import { Loaded, Text } from '../../ui/parts.js';
+import { Text } from '../../ui/parts.js';
 import { figure, Table } from '../../ui/table.js';
 import { queuePath } from '../messages/queued.js';
 
@@ -20,6 +19,13 @@ import { queuePath } from '../messages/queued.js';
 export const keyOf = ({ cause, pattern }) => `${cause}/${pattern}`;
 
 /**
+ * Returns the filter for exactly the messages of a row. Those that a worker has parked have no cause.
+ *
+ * @param {Pattern} row
+ */
+export const filterOfRow = ({ cause = 'none', pattern }) => ({ cause, pattern });
+
+/**
  * Returns the address that lists the messages of one pattern, or all messages.
  *
  * @param {Partial<Pattern>} row
@@ -31,7 +37,7 @@ export const PATTERN_COLUMN = {
   label: 'Reason',
   look: 'rest pattern',
   cell: (/** @type {Pattern} */ row) => html`
-    <a href=${linkTo(row)}><${Text} value=${row.pattern || 'No reason given'} /></a>
+    <a href=${linkTo(filterOfRow(row))}><${Text} value=${row.pattern || 'No reason given'} /></a>
     ${row.example !== row.pattern && html`<div class="muted">Example: <${Text} value=${row.example} /></div>`}`,
 };
 
@@ -68,31 +74,4 @@ export function Nearest({ queue, filter }) {
   return data && data.patterns.length > 0 && html`
     <p class="bar muted">The nearest reasons:</p>
     <${Patterns} label="Nearest reasons" rows=${data.patterns} />`;
-}
-
-/**
- * A dry run: counts the matching messages, and then opens the dialog `next` with their number and patterns.
- *
- * @param {{queue: Queue, filter: Record<string, string>, next: Function}} properties
- */
-export function Preview({ queue, filter, next }) {
-  const tally = useTally(queue, filter);
-  const { data } = tally;
-  useEffect(() => {
-    if (!data?.total) {
-      return undefined;
-    }
-    const preview = html`<${Patterns} label="Matching reasons" rows=${data.patterns} />`;
-    const which = { ...filter, state: queue.state };
-    // Opening a dialog unmounts this one, which Preact does not allow during an effect.
-    const timer = setTimeout(() => openDialog(next, { queue, which, number: data.total, preview }));
-    return () => clearTimeout(timer);
-  }, [data]);
-  return html`
-    <${Dialog} title=${data?.total === 0 ? 'No matching messages' : 'Counting the messages'}>
-      <${Loaded} from=${tally}>${() => data?.total === 0 && html`
-        <p>Nothing was changed.</p>
-        <${Nearest} queue=${queue} filter=${filter} />`}
-      <//>
-    <//>`;
 }

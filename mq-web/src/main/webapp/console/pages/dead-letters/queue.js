@@ -5,12 +5,12 @@ import { useRights } from '../../api/rights.js';
 import { go, link } from '../../frame/router.js';
 import { Opener } from '../../ui/dialog.js';
 import { deadLettersAt } from '../../ui/figures.js';
-import { count, time, words } from '../../ui/format.js';
+import { count, plural, time, words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
-import { Card, Empty, Heading, Loaded } from '../../ui/parts.js';
+import { Card, Empty, Heading, Loaded, Notice } from '../../ui/parts.js';
 import { buttons, figure, Table } from '../../ui/table.js';
 import { filterOf, QueuedMessages, queuePath } from '../messages/queued.js';
-import { keyOf, linkTo, Nearest, PATTERN_COLUMN, Preview } from './matches.js';
+import { filterOfRow, keyOf, linkTo, Nearest, PATTERN_COLUMN } from './matches.js';
 import { Discard, Redrive, RedriveProgress } from './redrive.js';
 
 const STATES = ['dead', 'parked'];
@@ -35,14 +35,9 @@ function Letters({ group, topic, figures, may, query }) {
   const { current: firstState } = useRef(figures.dead === 0 && figures.parked > 0 ? 'parked' : 'dead');
   const queue = { group, topic, state: STATES.includes(query.state) ? query.state : firstState };
   const total = figures[queue.state];
-  const all = figures.dead + figures.parked;
   const mayChange = may('group', 'seek');
-  const actions = (which, number, label) => Object.entries({ Redrive, Discard }).map(([verb, dialog]) => html`
-    <${Opener} class="small" aria-label="${verb} ${label}" dialog=${dialog} with=${{ queue, which, number }}>
-      ${verb}
-    <//>`);
-  const filterActions = (filter, label, suffix) => Object.entries({ Redrive, Discard }).map(([verb, next]) => html`
-    <${Opener} class="small" aria-label="${verb} ${label}" dialog=${Preview} with=${{ queue, filter, next }}>
+  const actions = (which, label, suffix) => Object.entries({ Redrive, Discard }).map(([verb, dialog]) => html`
+    <${Opener} class="small" aria-label="${verb} ${label}" dialog=${dialog} with=${{ queue, ...which }}>
       ${verb} ${suffix}
     <//>`);
   const current = filterOf(query);
@@ -57,17 +52,19 @@ function Letters({ group, topic, figures, may, query }) {
       </div>
       ${mayChange && total > 0 && html`
         <div class="actions">
-          <${Opener} dialog=${Discard} with=${{ queue, number: total }}>Discard all<//>
-          <${Opener} class="primary" dialog=${Redrive} with=${{ queue, number: all }}>Redrive all<//>
+          <${Opener} dialog=${Discard} with=${{ queue }}>Discard all<//>
+          <${Opener} class="primary" dialog=${Redrive} with=${{ queue }}>Redrive all<//>
         </div>`}
     </div>
+    ${figures.deadDeleted > 0 && html`
+      <${Notice} text="This group has lost ${plural(figures.deadDeleted, 'dead letter')} to deletions in ${topic}.dlq." />`}
     <${RedriveProgress} queue=${queue} job=${figures.redrive} mayChange=${mayChange} />
     ${!total && html`<${Card}><${Empty} title="No ${queue.state} messages" /><//>`}
     ${total > 0 && (may('topic', 'consume') ? html`
-      <${Reasons} queue=${queue} query=${query} actions=${mayChange && filterActions} />
+      <${Reasons} queue=${queue} query=${query} actions=${mayChange && actions} />
       <${QueuedMessages} key=${queue.state} queue=${queue} total=${total} query=${query}
-          actions=${mayChange && ((messages, label) => actions({ messages }, messages.length, label))}
-          bulkActions=${mayChange && isFiltered && filterActions(current, 'matching', 'matching')}
+          actions=${mayChange && ((messages, label) => actions({ messages }, label))}
+          bulkActions=${mayChange && isFiltered && actions({ filter: current }, 'matching', 'matching')}
           hint=${isFiltered && html`<${Nearest} queue=${queue} filter=${current} />`}
           mayEdit=${mayChange && may('topic', 'publish')} />
     ` : html`<${Card}><${Empty} title="You may not read these messages">That takes consume on the topic.<//><//>`)}`;
@@ -82,14 +79,14 @@ function Reasons({ queue, query, actions }) {
     { label: 'Cause', look: 'minor muted', cell: row => words(row.cause ?? '–') },
     { label: 'Last', look: 'minor muted', cell: row => time(row.lastAt) },
     figure('Count', 'count', count),
-    actions && buttons(row => actions(filterOf(row), `these ${row.count}`)),
+    actions && buttons(row => actions({ filter: filterOfRow(row) }, `these ${row.count}`)),
   ];
   return html`
     <${Card} title="By reason" aside=${(cause || pattern) && html`<a href=${linkTo({})}>Show all reasons</a>`}>
       <${Loaded} from=${polled}>${({ patterns }) => html`
         <div class="reasons">
           <${Table} label="Reasons" columns=${columns} rows=${patterns} rowKey=${keyOf}
-              isCurrent=${row => row.cause === cause && row.pattern === pattern} />
+              isCurrent=${row => filterOfRow(row).cause === cause && row.pattern === pattern} />
         </div>
         ${other > 0 && html`<p class="bar muted">${count(other)} more have other reasons.</p>`}`}
       <//>

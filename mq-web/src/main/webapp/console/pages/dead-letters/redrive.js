@@ -1,43 +1,41 @@
-/** The two ways out for a `number` of dead letters. `which` is `{messages}`, a filter, or nothing for all. */
+/** The two ways out for dead letters: for the given `messages`, those that match a `filter`, or else all. */
 
 import { api } from '../../api/client.js';
-import { FormDialog } from '../../ui/dialog.js';
 import { ActionButton, Field } from '../../ui/form.js';
 import { count, plural, words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Card } from '../../ui/parts.js';
+import { PlanDialog } from '../../ui/plan.js';
 import { queuePath } from '../messages/queued.js';
+import { Nearest } from './matches.js';
 
 /** What can be done with a redrive in each of its states. */
 const ACTIONS = { running: ['stop', 'cancel'], stopped: ['resume', 'cancel'] };
 
 const redrive = (queue, request) => api.post(`${queuePath(queue)}/redrive`, request);
 
-export function Redrive({ queue, which, number, preview }) {
-  const start = pace => redrive(queue, { ...which, ...pace }).then(() => 'The redrive has begun');
+const nearestIfNone = (queue, filter) => ({ effects }) =>
+  filter && effects.length === 0 && html`<${Nearest} queue=${queue} filter=${filter} />`;
+
+export function Redrive({ queue, messages, filter }) {
+  const which = filter ? { ...filter, state: queue.state } : { messages };
   return html`
-    <${FormDialog} title="Redrive ${plural(number, 'message')}?" submit="Redrive" action=${start}>
-      <p>
-        ${queue.group} gets ${which ? 'them' : 'its dead and its parked messages'} again, with all their attempts. No
-        other group does.
-      </p>
-      ${preview}
+    <${PlanDialog} title=${filter || messages ? 'Redrive these messages?' : 'Redrive all dead and parked messages?'}
+        submit="Redrive" tone="primary" send=${(pace, step) => redrive(queue, { ...which, ...pace, ...step })}
+        done=${({ matched }) => `Accepted ${plural(matched, 'message')} for the redrive`}
+        details=${nearestIfNone(queue, filter)}>
+      <p>${queue.group} gets them again, with all their attempts. No other group does.</p>
       <${Field} name="perSecond" label="Messages per second" placeholder="1000" inputmode="numeric" />
     <//>`;
 }
 
-export function Discard({ queue, which, number, preview }) {
-  async function discard() {
-    // The node refuses where there are more or fewer by now than the user has agreed to.
-    const request = { ...which, state: queue.state, expected: number };
-    const { changed } = await api.post(`${queuePath(queue)}/discard`, request);
-    return `Discarded ${plural(changed, 'message')}`;
-  }
-  const what = plural(number, `${queue.state} message`);
+export function Discard({ queue, messages, filter }) {
+  const send = (_, step) => api.post(`${queuePath(queue)}/discard`, { messages, ...filter, state: queue.state, ...step });
   return html`
-    <${FormDialog} tone="danger" title="Discard ${what}?" submit="Discard ${count(number)}" action=${discard}>
+    <${PlanDialog} title="Discard ${filter || messages ? 'these' : 'all'} ${queue.state} messages?" submit="Discard"
+        send=${send} done=${({ changed }) => `Discarded ${plural(changed, 'message')}`}
+        details=${nearestIfNone(queue, filter)}>
       <p>${queue.group} gives them up, and they cannot be redriven any more.</p>
-      ${preview}
     <//>`;
 }
 

@@ -3,31 +3,32 @@
 import { api, withQuery } from '../../api/client.js';
 import { usePolled } from '../../api/polling.js';
 import { link, setQuery } from '../../frame/router.js';
-import { Confirmation, Opener } from '../../ui/dialog.js';
+import { Opener } from '../../ui/dialog.js';
 import { ActionButton, Field, Form } from '../../ui/form.js';
 import { count, plural, sentence, words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Choice } from '../../ui/list.js';
 import { Card, Loaded, Text } from '../../ui/parts.js';
+import { PlanDialog } from '../../ui/plan.js';
 import { QueuedMessages, queuePath } from '../messages/queued.js';
 import { placeOf } from '../messages/table.js';
 
 const STATES = ['leased', 'delayed', 'blocked'];
 
+const Skip = ({ queue, messages }) => html`
+  <${PlanDialog} title="Skip these messages?" submit="Skip" done=${({ changed }) => `Skipped ${plural(changed, 'message')}`}
+      send=${(_, step) => api.post(`${queuePath(queue)}/skip`, { messages, ...step })}>
+    <p>${queue.group} gives them up. They stay in the topic.</p>
+  <//>`;
+
 export function OpenMessages({ name, group, topics, may, query }) {
   const queue = { group: name, topic: query.topic ?? topics[0], state: query.state ?? STATES[0] };
   const figures = group.topics.find(each => each.topic === queue.topic) ?? {};
-  const change = (verb, done, messages) => () => api.post(`${queuePath(queue)}/${verb}`, { messages })
-    .then(({ changed }) => `${done} ${plural(changed, 'message')}`);
+  const free = messages => () => api.post(`${queuePath(queue)}/free`, { messages })
+    .then(({ changed }) => `Freed ${plural(changed, 'message')}`);
   const actions = messages => html`
-    ${queue.state === 'delayed' && html`
-      <${ActionButton} class="small" action=${change('free', 'Freed', messages)}>Deliver now<//>`}
-    <${Opener} class="small" dialog=${Confirmation} with=${{
-      title: `Skip ${plural(messages.length, 'message')}?`,
-      submit: 'Skip',
-      action: change('skip', 'Skipped', messages),
-      children: `${name} gives them up. They stay in the topic.`,
-    }}>Skip<//>`;
+    ${queue.state === 'delayed' && html`<${ActionButton} class="small" action=${free(messages)}>Deliver now<//>`}
+    <${Opener} class="small" dialog=${Skip} with=${{ queue, messages }}>Skip<//>`;
   return html`
     <div class="actions">
       <${Choice} label="Topic" name="topic" query=${query} options=${topics.map(topic => [topic])} />

@@ -41,7 +41,7 @@ export function Group({ name, tabName, query }) {
       ${group?.ackMode === 'QUEUE' && may('group', 'seek') && html`
         <${Opener} dialog=${PurgeGroup} with=${{ name, topics }}>Purge<//>`}
       ${group && may('group', 'seek') && html`
-        <${Opener} class="primary" dialog=${Seek} with=${{ name, topics }}>Seek<//>`}
+        <${Opener} class="primary" dialog=${Seek} with=${{ name, topics, isQueue: group.ackMode === 'QUEUE' }}>Seek<//>`}
     <//>
     <${Loaded} from=${{ ...polled, data: group }}>${() => html`
       ${group.pause && html`<${PauseNotice} ...${group.pause} />`}

@@ -18,7 +18,10 @@ const TOPIC = { label: 'Topic', look: 'short', cell: row => topicLink(row.topic)
 
 const consume = (name, [topic = 'TOPIC']) => `mq consume ${topic} --group ${name}`;
 
-const queueColumns = group => [
+/** The ways to lose a message. Most queues have none, so each column appears only when it has a count. */
+const LOSSES = { skipped: 'Skipped', removed: 'Deleted unsettled', deadDeleted: 'Deleted dead' };
+
+const queueColumns = (group, queues) => [
   TOPIC,
   figure('Ready', 'ready', quiet(count)),
   figure('Leased', 'leased', quiet(count)),
@@ -28,6 +31,8 @@ const queueColumns = group => [
   figure('Parked', 'parked', (parked, { topic }) => deadLink(parked, { group, topic, state: 'parked' })),
   figure('Dead', 'dead', (dead, { topic }) => deadLink(dead, { group, topic })),
   figure('Expired', 'expired', quiet(count)),
+  ...Object.entries(LOSSES).map(([member, label]) =>
+    queues.some(queue => queue[member] > 0) && figure(label, member, quiet(count))),
   figure('Acknowledged', 'acknowledged', quiet(count)),
 ];
 
@@ -50,7 +55,9 @@ const partitionColumns = (group, hasOwners) => [
 
 export const Progress = ({ name, group, topics }) => html`
   ${group.topics.length > 0 && html`
-    <${Card} title="Queues"><${Table} label="Queues" columns=${queueColumns(name)} rows=${group.topics} /><//>`}
+    <${Card} title="Queues">
+      <${Table} label="Queues" columns=${queueColumns(name, group.topics)} rows=${group.topics} />
+    <//>`}
   <${Card} title="Partitions">
     <${Table} label="Partitions" columns=${partitionColumns(name, group.ackMode !== 'QUEUE')} rows=${group.partitions}
         empty=${html`<${Empty} title="It has read nothing yet" command=${consume(name, topics)} />`} />

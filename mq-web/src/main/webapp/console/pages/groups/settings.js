@@ -1,11 +1,12 @@
 import { useEffect, useState } from 'preact/hooks';
 import { api, path, withQuery } from '../../api/client.js';
 import { go, link } from '../../frame/router.js';
-import { Confirmation, FormDialog, Opener } from '../../ui/dialog.js';
+import { FormDialog, Opener } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
-import { plural, time, visible } from '../../ui/format.js';
+import { time, visible } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Card } from '../../ui/parts.js';
+import { PlanDialog } from '../../ui/plan.js';
 import { SettingsCard } from '../../ui/settings.js';
 
 const KIND = {
@@ -89,19 +90,18 @@ export const Settings = ({ name, group, may }) => html`
       <span class="muted">Created ${time(group.createdAt)}</span>
       ${group.kafkaGroupId && html`<span class="muted">Kafka group id: ${visible(group.kafkaGroupId)}</span>`}
       ${may('group', 'delete') && html`
-        <${Opener} class="toned critical" dialog=${Delete} with=${{ name, group }}>Delete group<//>`}
+        <${Opener} class="toned critical" dialog=${Delete} with=${{ name }}>Delete group<//>`}
     </div>
   <//>`;
 
-function Delete({ name, group }) {
-  async function remove() {
-    await api.delete(path`groups/${name}`);
+function Delete({ name }) {
+  function done() {
     go('#/groups');
     return `Deleted group ${name}`;
   }
   return html`
-    <${Confirmation} title="Delete ${name}?" submit="Delete" name=${name} action=${remove}>
-      It forgets its settings and its progress in ${plural(group.partitions.length, 'partition')}. The messages stay in
-      their topics.
+    <${PlanDialog} title="Delete ${name}?" submit="Delete" name=${name} done=${done}
+        send=${(_, step) => api.delete(withQuery(path`groups/${name}`, step))}>
+      <p>This cannot be undone.</p>
     <//>`;
 }

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { api, path } from '../../api/client.js';
 import { FormDialog } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
+import { time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { contentOf, draftOf, Editor, extrasOf } from '../messages/editor.js';
 
@@ -15,11 +16,20 @@ export function onPublished(listener) {
   return () => listeners.delete(listener);
 }
 
+/** A copy of an expired message would be stored, but never delivered. */
+function requireUnexpired(headerList) {
+  const expires = headerList.findLast(({ name }) => name === 'mq.expires')?.value;
+  if (/^[1-9]\d{12}$/.test(expires) && Number(expires) < Date.now()) {
+    throw new Error(`the message has expired at ${time(Number(expires))}; remove or change the header mq.expires`);
+  }
+}
+
 /** Begins with a copy of `message`, where there is one. */
 export function Publish({ topic, message }) {
   const [draft, setDraft] = useState(() => draftOf(message));
   async function publish({ to = topic, id, priority, ...options }) {
     const body = { ...contentOf(draft), ...extrasOf(draft), ...options };
+    requireUnexpired(body.headerList);
     if (priority) {
       body.headers = { 'mq.priority': priority };
     }

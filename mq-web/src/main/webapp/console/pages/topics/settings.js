@@ -1,11 +1,12 @@
-import { api, path } from '../../api/client.js';
+import { api, path, withQuery } from '../../api/client.js';
 import { mayOnCluster } from '../../api/rights.js';
 import { go, link } from '../../frame/router.js';
-import { Confirmation, Dialog, FormDialog, openDialog, Opener } from '../../ui/dialog.js';
+import { Dialog, FormDialog, openDialog, Opener } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
-import { bytes, plural, time } from '../../ui/format.js';
+import { bytes, time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Card, Facts } from '../../ui/parts.js';
+import { PlanDialog } from '../../ui/plan.js';
 import { SettingFields, SettingsCard } from '../../ui/settings.js';
 
 const YES_OR_NO = [['true', 'Yes'], ['false', 'No']];
@@ -17,8 +18,7 @@ const limit = size => (size === 0 ? 'unlimited' : bytes(size));
 const PARTITIONS = {
   name: 'partitions',
   label: 'Partitions',
-  hint: 'Can grow, but not shrink. Keys then move, so their new messages can overtake unprocessed ones. '
-    + 'With compaction, tombstones then miss the old values.',
+  hint: 'Can grow, but not shrink. Growth moves keys, so it is refused while that would break their order or deletion.',
 };
 
 const CONFIG = [
@@ -60,12 +60,13 @@ export function CreateTopic() {
 }
 
 export function Settings({ topic, may }) {
-  const save = ({ partitions, ...config }) => api.patch(path`topics/${topic.name}`, {
+  const save = ({ partitions, ...config }, step) => api.patch(path`topics/${topic.name}`, {
+    ...step,
     partitions,
     config: config.localRetention === '' ? { ...config, localRetention: 'off' } : config,
   });
   return html`
-    <${SettingsCard} settings=${[PARTITIONS, ...CONFIG]} save=${may('topic', 'alter') && save}
+    <${SettingsCard} settings=${[PARTITIONS, ...CONFIG]} save=${may('topic', 'alter') && save} hasPlan
         values=${{ partitions: topic.partitions.length, ...topic.config }} sources=${topic.configSources}
         effective=${{ partitions: topic.partitions.length, ...(topic.effectiveConfig ?? topic.config) }} />
     ${topic.config.kafkaConfig && html`
@@ -82,27 +83,30 @@ export function Settings({ topic, may }) {
     <//>`;
 }
 
-function Delete({ name, messages, bytes: size }) {
-  async function remove() {
-    await api.delete(path`topics/${name}`);
+function Delete({ name }) {
+  function done() {
     go('#/topics');
     return `Deleted topic ${name}`;
   }
   return html`
-    <${Confirmation} title="Delete ${name}?" submit="Delete" name=${name} action=${remove}>
-      This deletes ${plural(messages, 'message')} (${bytes(size)}) for good.
+    <${PlanDialog} title="Delete ${name}?" submit="Delete" name=${name} done=${done}
+        send=${(_, step) => api.delete(withQuery(path`topics/${name}`, step))}>
+      <p>This cannot be undone.</p>
     <//>`;
 }
 
-function Shred({ name, messages }) {
-  async function shred() {
-    openDialog(Shredded, await api.post(path`topics/${name}/shred`));
+function Shred({ name }) {
+  function done(shredded) {
+    openDialog(Shredded, shredded);
     return `Shredded topic ${name}`;
   }
   return html`
-    <${Confirmation} title="Shred ${name}?" submit="Shred" name=${name} action=${shred}>
-      This deletes ${plural(messages, 'message')} and the keys that they are encrypted with. Copies of the data stay
-      readable until you destroy the master keys that are named afterwards.
+    <${PlanDialog} title="Shred ${name}?" submit="Shred" name=${name} done=${done}
+        send=${(_, step) => api.post(withQuery(path`topics/${name}/shred`, step))}>
+      <p>
+        This deletes the topic and the keys that it is encrypted with. Copies of the data stay readable until you destroy
+        the master keys that are named afterwards.
+      </p>
     <//>`;
 }
 

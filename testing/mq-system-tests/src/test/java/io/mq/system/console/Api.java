@@ -84,6 +84,12 @@ final class Api {
         return first(call("POST", "topics/%s/groups/%s/receive".formatted(topic, group), request), "messages");
     }
 
+    /** Leases the next message, and settles it without a reason. */
+    void settle(String topic, String group, String action) {
+        Map<String, ?> result = Map.of("token", receive(topic, group).get("token"), "action", action);
+        call("POST", "topics/%s/groups/%s/settle".formatted(topic, group), Map.of("results", List.of(result)));
+    }
+
     /** Dead-letters the next message. */
     void reject(String topic, String group, String reason) {
         String queue = "topics/%s/groups/%s/".formatted(topic, group);

@@ -174,6 +174,36 @@ class ConsoleIT {
     }
 
     @Test
+    void copyOfAnExpiredMessageIsRefused() {
+        new RecordConsoleChecks(browser, api).expiredMessageIsNotCopiedAsItIs();
+    }
+
+    @Test
+    void deletionShowsTheBrokersPlanAndShowsItAgainIfItChanges() throws IOException {
+        new PlanConsoleChecks(browser, api).deletionsShowWhatIsLost();
+    }
+
+    @Test
+    void seekOfAQueueGroupSkipsJobsOnlyOnRequest() {
+        new PlanConsoleChecks(browser, api).seekCountsJobs();
+    }
+
+    @Test
+    void redriveAndDiscardTakeOnlyWhatTheyShowed() {
+        new PlanConsoleChecks(browser, api).deadLettersOutsideThePlanStay();
+    }
+
+    @Test
+    void rowWithoutACauseDiscardsOnlyItsMessages() {
+        new PlanConsoleChecks(browser, api).parkedRowStandsForItsOwnMessages();
+    }
+
+    @Test
+    void refusalToAddPartitionsIsShown() throws IOException {
+        new PlanConsoleChecks(browser, api).partitionsAreRefusedWhileKeysWait();
+    }
+
+    @Test
     void doubleClickAndHeldKeyActOnce() {
         new FormConsoleChecks(browser, api).repeatDoesNotUndoAToggle();
     }
@@ -237,7 +267,7 @@ class ConsoleIT {
         api.commit("orders", group, 3);
 
         browser.use(screen).open("groups/" + group).press("Seek").press("Dry run");
-        browser.sees("orders 0 3 0", "read 5 messages again").check("seek");
+        browser.sees("orders 0 3 0", "5 messages").check("seek");
         assertThat(api.get("groups/" + group).get("lag").getAsLong()).isZero();
 
         browser.press("Move group").sees("Lag 5 messages");
@@ -268,17 +298,14 @@ class ConsoleIT {
         browser.focus("Select 0:0")
                 .keys(SPACE)
                 .press("Redrive selected")
-                .sees("Redrive 1 message?")
+                .sees("1 dead letter")
                 .check("redrive");
         browser.press("Redrive").sees("Finished: 1 redriven", "Dead (2)");
         JsonObject redriven = api.receive(name, name);
         assertThat(redriven.get("payload").getAsString()).isEqualTo("typo");
         assertThat(redriven.getAsJsonObject("headers").keySet()).containsExactly("from");
 
-        browser.press("Discard all")
-                .sees("Discard 2 dead messages?")
-                .press("Discard 2")
-                .sees("No dead messages");
+        browser.press("Discard all").sees("2 dead letters").press("Discard").sees("No dead messages");
     }
 
     @Test
@@ -358,11 +385,13 @@ class ConsoleIT {
         api.reject("raced", "raced", "outage");
         browser.open("dead-letters/raced/raced?message=0:0")
                 .press("Discard this message")
-                .sees("Discard 1 dead message?");
+                .sees("1 dead letter");
 
         api.call("POST", "topics/raced/groups/raced/redrive", Map.of());
 
-        browser.press("Discard 1").sees("nothing was discarded").keys(ESCAPE);
+        browser.press("Discard")
+                .sees("Nothing was changed", "There is nothing to do")
+                .keys(ESCAPE);
         assertThat(api.receive("raced", "raced").get("payload").getAsString()).isEqualTo("healthy");
     }
 
@@ -482,11 +511,15 @@ class ConsoleIT {
     @Test
     void topicSettingsAreEditableAndDeletionRequiresTypingTheName() {
         api.createTopic("doomed");
+        api.publish("doomed", "last words");
         browser.open("topics/doomed/settings")
                 .press("Edit settings")
                 .fill("Retention", "36h")
-                .keys(ENTER);
-        browser.sees("Retention 36h")
+                .keys(ENTER)
+                .sees("older than 36h");
+        assertThat(api.get("topics/doomed").get("config")).hasToString("{}");
+        browser.press("Save anyway")
+                .sees("Retention 36h")
                 .press("Delete topic")
                 .fill("Type doomed to confirm", "other")
                 .keys(ENTER);
@@ -647,6 +680,8 @@ class ConsoleIT {
     @Test
     void warningIsShownUntilTheFilterIsCorrected() {
         browser.open("topics/orders/messages?filter=retry-count%3E3").sees("write \"retry-count\"");
+        browser.open("topics/orders/messages?filter=jms:retry-count%3E3")
+                .sees("allows no hyphen", "No message matches");
         browser.open("topics/orders/messages?filter=%22retry-count%22%3E3").seesNo("as a subtraction");
     }
 }

@@ -21,13 +21,13 @@ record DeadLetterConsoleChecks(Api api, Browser browser) {
         browser.open("dead-letters/charger/charges?search=gateway+timout")
                 .sees("Example: Gateway timeout for order 4711", "No such messages", "The nearest reasons")
                 .check("dead-letter-patterns");
-        browser.press("Redrive these 2").sees("Redrive 2 messages?").check("redrive-pattern");
+        browser.press("Redrive these 2").sees("2 dead letters").check("redrive-pattern");
         browser.press("Redrive").sees("Finished: 2 redriven", "Dead (2)");
         assertThat(api.receive("charges", "charger").get("payload").getAsString())
                 .isEqualTo("tea");
 
         browser.fill("Find text", "test card").seesNo("No such messages").press("Discard matching");
-        browser.sees("Discard 1 dead message?").press("Discard 1").sees("Dead (1)");
-        browser.press("Redrive matching").sees("No matching messages").press("Close");
+        browser.sees("1 dead letter").press("Discard").sees("Dead (1)");
+        browser.press("Redrive matching").sees("There is nothing to do").press("Close");
     }
 }

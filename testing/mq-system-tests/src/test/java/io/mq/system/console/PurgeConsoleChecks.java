@@ -19,7 +19,7 @@ final class PurgeConsoleChecks {
 
         browser.use(ScreenProfile.WIDE_DARK).open("topics/" + NAME).press("Purge");
         browser.focus("Delete").keys(Keys.END).fill("First offset to keep", "1").press("Dry run");
-        browser.sees("would remove 1 message and keep 2", "Loses unread").check("trim-topic");
+        browser.sees("Deletes 1 message", "loses 1 unsettled job").check("trim-topic");
         confirm(browser, "Removed 1 message");
         browser.sees("2 messages found");
 
@@ -27,7 +27,7 @@ final class PurgeConsoleChecks {
                 .open("groups/" + NAME)
                 .press("Purge")
                 .press("Dry run");
-        browser.sees("would remove 2 messages").check("purge-group");
+        browser.sees("2 unsettled jobs").check("purge-group");
         api.publish(NAME, "after the group's dry run");
         confirm(browser, "Removed 2 messages");
 
@@ -35,7 +35,7 @@ final class PurgeConsoleChecks {
                 .sees("Messages 3")
                 .press("Purge")
                 .press("Dry run")
-                .sees("would remove 3 messages");
+                .sees("Deletes 3 messages");
         api.publish(NAME, "after the topic's dry run");
         confirm(browser, "Removed 3 messages");
         assertThat(api.get("topics/" + NAME).get("messages").getAsLong()).isOne();

@@ -99,6 +99,18 @@ record RecordConsoleChecks(Browser browser, Api api) {
         assertIsEdited("topics/letters/groups/readers/messages?state=dead&encoding=utf8");
     }
 
+    void expiredMessageIsNotCopiedAsItIs() {
+        api.createTopic("offers");
+        Map<String, String> headers = Map.of("mq.expires", "1000000000000");
+        api.call("POST", "topics/offers/messages", Map.of("headers", headers, "deadLetter", true));
+
+        browser.open("topics/offers.dlq?message=0:0")
+                .press("Publish again")
+                .fill("Topic", "offers")
+                .keys(ENTER);
+        browser.sees("has expired").press("Remove header 1").press("Publish").sees("Published to offers,");
+    }
+
     private void appendToPayloadAndHeader() {
         browser.focus("Payload").keys(DOWN, DOWN, DOWN, END, ENTER, "é");
         browser.focus("Value of header 2").keys(END, "!");
