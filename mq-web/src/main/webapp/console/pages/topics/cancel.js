@@ -3,7 +3,7 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { api, path } from '../../api/client.js';
 import { Confirmation, Dialog } from '../../ui/dialog.js';
-import { count, plural } from '../../ui/format.js';
+import { count, plural, time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Failure } from '../../ui/parts.js';
 
@@ -40,11 +40,24 @@ async function cancelInSteps({ topic, parameters, isAll }, isDryRun, signal, onP
 }
 
 /**
+ * Leaves out the messages that are published from now on, so that the cancellation takes none that were not counted.
+ *
+ * @param {URLSearchParams} parameters
+ */
+function untilNow(parameters) {
+  const bounded = new URLSearchParams(parameters);
+  const until = parameters.get('until');
+  bounded.set('until', new Date(Math.min(Date.now(), until ? Date.parse(until) : Infinity)).toISOString());
+  return bounded;
+}
+
+/**
  * Starts with a dry run. Closing the dialog stops the dry run or the cancellation.
  *
  * @param {Selection & {onChange: () => void}} properties
  */
-export function CancelMatching({ onChange, ...selection }) {
+export function CancelMatching({ onChange, ...asked }) {
+  const [selection] = useState(() => ({ ...asked, parameters: untilNow(asked.parameters) }));
   const [closing] = useState(() => new AbortController());
   const [found, setFound] = useState(NOTHING);
   const [progress, setProgress] = useState(NOTHING);
@@ -72,8 +85,8 @@ export function CancelMatching({ onChange, ...selection }) {
   return html`
     <${Confirmation} title="Cancel ${plural(found.matched, 'scheduled message')}?" submit="Cancel messages"
         dismiss="Keep" name=${selection.topic} action=${cancel}>
-      This cancels every scheduled message ${selection.isAll ? 'of the topic' : 'that matches the search'}.
-      That includes any that are published meanwhile, and cannot be undone.
+      This cancels every scheduled message ${selection.isAll ? 'of the topic' : 'that matches the search'},
+      if it was published by ${time(selection.parameters.get('until'))}. It cannot be undone.
       ${found.unreadable > 0 && ` It skips ${plural(found.unreadable, 'message')} that cannot be read.`}
       <strong role="status">${progress.cancelled > 0 && ` Cancelled ${count(progress.cancelled)} so far.`}</strong>
     <//>`;

@@ -25,9 +25,17 @@ final class ScheduleConsoleChecks {
                 .open("topics/mails/scheduled?text=sale&dueUntil=1d")
                 .sees("2 messages found");
         browser.press("Cancel matches").sees("Cancel 2 scheduled messages?").check("cancel-scheduled");
+        String late = api.call(
+                        "POST",
+                        "topics/mails/messages",
+                        Map.of("payload", "late sale", "encoding", "utf8", "delay", "1h"))
+                .get("scheduleId")
+                .getAsString();
         browser.fill("Type mails to confirm", "mails")
                 .confirm("Cancel messages")
-                .sees("Cancelled 2 messages", "No scheduled message matches");
+                .sees("Cancelled 2 messages", "late sale", "1 message found");
+        api.call("DELETE", "topics/mails/scheduled/" + late, Map.of());
+        browser.press("Find").sees("No scheduled message matches");
 
         String id = Api.first(api.get("topics/mails/scheduled"), "messages")
                 .get("scheduleId")
