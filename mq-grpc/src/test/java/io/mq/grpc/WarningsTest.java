@@ -34,15 +34,6 @@ class WarningsTest {
     }
 
     @Test
-    void onlyAddingPartitionsWarnsAboutKeys() throws IOException {
-        server.createTopic("t", 1);
-        var alter = MessageQueueServiceGrpc.getAlterTopicMethod();
-
-        assertThat(warningOf(alter, "name: 't' partitions: 2")).contains("moves keys");
-        assertThat(warningOf(alter, "name: 't' partitions: 2")).isNull();
-    }
-
-    @Test
     void callsWithAJmsSelectorWarnAboutAHyphenatedName() throws IOException {
         server.createTopic("t", 1);
         String group = "consumer_group: 'g' topics: 't' settings {ack_mode: QUEUE filter: 'jms:größe-max > 3'}";

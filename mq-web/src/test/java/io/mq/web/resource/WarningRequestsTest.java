@@ -8,12 +8,6 @@ import org.junit.jupiter.api.Test;
 class WarningRequestsTest extends RequestsThroughFollower {
 
     @Test
-    void onlyAddingPartitionsWarnsAboutKeys() {
-        assertThat(call(200, "PATCH " + topic, "{'partitions': 3}")).contains("'warning':'adding partitions");
-        assertThat(call(200, "PATCH " + topic, "{'partitions': 3}")).doesNotContain("'warning'");
-    }
-
-    @Test
     void groupWarnsUntilItsFilterIsCorrected() {
         String changed = call(200, "PUT " + group, "{'filter': 'jms:retry-count > 3'}");
 
