@@ -105,16 +105,18 @@ class BackupCommandTest extends WithRecordingNode {
     }
 
     @Test
-    void saveSaysThatSchedulesAreLeftOut() throws IOException {
-        answers = uri -> ANSWERS.getOrDefault(uri, "{\"schedules\": [{}]}");
-        Server grpc = startGrpc();
-        try {
-            assertThat(mq.run("backup save t file --skip-damaged --grpc 127.0.0.1:" + grpc.getPort())
-                            .errors())
-                    .contains("Not saved: repeating schedules");
-        } finally {
-            grpc.shutdownNow();
-        }
+    void messageThatFallsDueDuringTheBackupIsSavedOnce() throws IOException {
+        AtomicLong end = new AtomicLong();
+        Json listed = Json.of("dueAt", "2026-01-01T00:00:00Z").with("payload", "");
+        answers = uri -> switch (uri) {
+            case "/api/v1/topics/t" -> topic("delete", 0, end.getAndSet(2));
+            case "/api/v1/topics/t/scheduled?max=1000" ->
+                Json.of("messages", List.of(listed)).toString();
+            case MESSAGES + "?max=1000" -> message(0);
+            case MESSAGES + "?max=1000&offset=1" -> message(1);
+            default -> "{}";
+        };
+        assertThat(save().failed(0)).contains("with 1 message, 1 scheduled message.");
     }
 
     @Test
@@ -163,7 +165,7 @@ class BackupCommandTest extends WithRecordingNode {
     private void growByTwoInEachRound(LongUnaryOperator survivor) {
         AtomicLong end = new AtomicLong(2);
         answers = uri -> {
-            if (uri.contains("?max=1000")) {
+            if (uri.startsWith(MESSAGES + "?max=1000")) {
                 long offset = uri.contains("offset=") ? Long.parseLong(uri.replaceAll(".*=", "")) : 0;
                 return message(survivor.applyAsLong(offset));
             }

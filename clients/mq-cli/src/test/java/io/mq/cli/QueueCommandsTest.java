@@ -87,7 +87,7 @@ class QueueCommandsTest extends WithRecordingNode {
 
     @Test
     void trimRefusesAnAgeThatMayMeanMonths() {
-        assertThat(mq.run("topic trim t --before 6M").failed(2)).contains("minutes or months");
+        assertThat(mq.run("topic trim t --before 6M").failed(2)).contains("months or minutes");
         assertThat(requests).isEmpty();
     }
 

@@ -16,6 +16,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Saves and restores a topic on a running node, using only the node's public API. */
 public final class Backups {
@@ -28,50 +30,64 @@ public final class Backups {
         this.shell = shell;
     }
 
-    /** Saves a topic to the file and returns the number of messages saved. */
-    public long save(String name, BackupFile file, boolean skipsDamaged) {
+    /** Saves a topic to the file, and returns the header as {@link BackupFile#check} does. */
+    public Json save(String name, BackupFile file, boolean skipsDamaged) {
         // Read the groups before the messages. Otherwise a group could commit an offset beyond the last saved message
         // in the meantime.
-        List<Json> groups = SavedGroups.describe(rest, name);
+        List<Json> groups = SavedGroups.asSaved(SavedGroups.describe(rest, name), name);
         Json topic = rest.get(Route.of("topics", name));
-        // A node of an earlier release responds with 404.
-        boolean hasSchedules = rest.find(
-                        Route.of("schedules").with("topic", name).with("pageSize", 1))
-                .filter(page -> !page.objects("schedules").isEmpty())
-                .isPresent();
         Json head = Json.of("topic", name)
                 .with("partitions", topic.objects("partitions").size())
                 .with("savedAt", Instant.now().truncatedTo(ChronoUnit.SECONDS))
                 .with("config", topic.object("config"))
-                .with("groups", SavedGroups.asSaved(groups, name));
-        SavedMessages messages;
-        try (Progress progress = new Progress(shell, "saved")) {
-            messages = new SavedMessages(rest, topic, progress, damage -> {
-                if (!skipsDamaged) {
-                    throw ExitException.failed(damage + "; --skip-damaged saves all other messages");
-                }
-                shell.printStatus("Not saved: " + damage);
-            });
-            file.write(head, lines -> messages.readInto(lines, shell.stop()));
-        }
+                .with("groups", groups);
+        Consumer<String> onDamage = damage -> {
+            if (!skipsDamaged) {
+                throw ExitException.failed(damage + "; --skip-damaged saves all other messages");
+            }
+            shell.printStatus("Not saved: " + damage);
+        };
+        AtomicLong missing = new AtomicLong();
+        Json saved = file.write(head, (entries, lines, scratch) -> {
+            SavedQueues queues = new SavedQueues(rest, name, scratch, onDamage);
+            groups.stream().filter(SavedGroups::isQueue).forEach(group -> queues.read(group, entries, shell.stop()));
+            SavedSchedules schedules = new SavedSchedules(rest, topic);
+            schedules.readSchedules(entries);
+            boolean mayHaveGrown =
+                    schedules.readMessages(entries, onDamage, shell.stop()) || topic.number("scheduled") > 0;
+            try (Progress progress = new Progress(shell, "saved")) {
+                SavedMessages log =
+                        new SavedMessages(rest, mayHaveGrown ? describeAgain(topic) : topic, progress, onDamage);
+                log.readInto(
+                        message -> {
+                            if (!schedules.isSaved(message)) {
+                                queues.insertBefore(message.partition(), message.offset(), lines);
+                                lines.accept(message);
+                            }
+                        },
+                        shell.stop());
+                queues.insertRest(lines);
+                missing.set(log.missing());
+            }
+        });
         String gone = BackupFile.isCompacted(head) ? "superseded by later values, or deleted" : "expired or deleted";
-        reportNotSaved(skipsDamaged ? gone + ", or damaged" : gone, messages.missing(), "message");
-        reportNotSaved("not due yet", topic.number("scheduled"), "message");
-        reportNotSaved("stored in topic '%s.dlq'".formatted(name), SavedGroups.dead(groups, name), "dead letter");
-        if (hasSchedules) {
-            shell.printStatus("Not saved: repeating schedules; 'mq schedule list %s' shows them".formatted(name));
+        if (missing.get() > 0) {
+            shell.printStatus("Not saved (%s%s): %s"
+                    .formatted(gone, skipsDamaged ? ", or damaged" : "", Units.count(missing.get(), "message")));
         }
-        return messages.saved();
+        return saved;
     }
 
-    private void reportNotSaved(String why, long count, String noun) {
-        if (count > 0) {
-            shell.printStatus("Not saved (%s): %s".formatted(why, Units.count(count, noun)));
+    private Json describeAgain(Json topic) {
+        Json now = rest.get(Route.of("topics", topic.text("name")));
+        if (now.objects("partitions").size() != topic.objects("partitions").size()) {
+            throw ExitException.failed("the number of partitions has changed during the backup; repeat the command");
         }
+        return now;
     }
 
     /**
-     * Restores a backup into a new topic. If the restore fails, the new topic and the new groups are deleted.
+     * Restores a backup into a new topic. If the restore fails, the topics and groups that it has created are deleted.
      *
      * @param head the header returned by {@link BackupFile#check}
      */
@@ -85,7 +101,13 @@ public final class Backups {
                     "topic '%s' already exists; specify another name after the file, or delete the topic first"
                             .formatted(name));
         }
-        SavedGroups groups = new SavedGroups(withGroups ? head.objects("groups") : List.of());
+        Route deadLetters = Route.of("topics", name + ".dlq");
+        boolean createsDeadLetters = false;
+        RestoredOffsets offsets = new RestoredOffsets();
+        SavedGroups groups = new SavedGroups(withGroups ? head.objects("groups") : List.of(), offsets);
+        RestoredQueues queues = new RestoredQueues(rest, name, offsets, shell.stop());
+        RestoredSchedules schedules = new RestoredSchedules(rest, name);
+        AtomicLong restored = new AtomicLong();
         long total = head.number("messages");
         List<String> newGroups = new ArrayList<>();
         List<String> notes = new ArrayList<>();
@@ -102,21 +124,38 @@ public final class Backups {
                     rest,
                     name,
                     shell.stop(),
-                    publisher -> file.read((message, line) -> {
+                    publisher -> file.read(queues::watch, (message, line) -> {
                         publisher.send(
                                 new InputMessage(message.content(), Optional.of(message.partition())),
                                 InputPlace.ofLine(line));
-                        groups.count(message.place());
-                        progress.show(line - 1, line - 1, total);
+                        offsets.count(message.place());
+                        progress.show(restored.incrementAndGet(), restored.get(), total);
                     }));
-            groups.restore(rest, name, newGroups::add);
+            groups.restore(rest, name, BackupFile.hasProgress(head), newGroups::add);
+            createsDeadLetters = withGroups
+                    && head.number("dead") > 0
+                    && rest.find(deadLetters).isEmpty();
+            // Scheduled messages follow the others, because those that are already due take offsets.
+            file.readEntries(
+                    withGroups
+                            ? entry -> {
+                                queues.add(entry);
+                                schedules.add(entry);
+                            }
+                            : schedules::add);
+            queues.flush();
+            schedules.flush();
             // Apply the topic settings only after the messages are restored. The settings include a message size limit,
             // which older messages may exceed.
             Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
             rest.send("PATCH", topic, Json.of("config", settings.afterRestoring(rest.get(topic), elapsed, groups)));
+            schedules.startSchedules();
         } catch (ExitException e) {
             String outcome = undo(topic, name);
-            newGroups.forEach(this::deleteGroup);
+            newGroups.forEach(group -> delete(Route.of("groups", group), "group '" + group + "'"));
+            if (createsDeadLetters) {
+                delete(deadLetters, "topic '" + name + ".dlq'");
+            }
             throw e.withOutcome(outcome);
         }
         notes.forEach(shell::printStatus);
@@ -134,11 +173,11 @@ public final class Backups {
         }
     }
 
-    private void deleteGroup(String name) {
+    private void delete(Route route, String what) {
         try {
-            rest.send("DELETE", Route.of("groups", name), null);
+            rest.find(route).ifPresent(found -> rest.send("DELETE", route, null));
         } catch (ExitException e) {
-            shell.printStatus("The restored group '%s' could not be deleted: %s".formatted(name, e.getMessage()));
+            shell.printStatus("The restored %s could not be deleted: %s".formatted(what, e.getMessage()));
         }
     }
 

@@ -80,8 +80,8 @@ final class RestoredSettings {
     }
 
     private static boolean isShorter(String retention, Duration needed) {
-        // The node may write more digits than the parser accepts, but only for more than eleven days.
-        return retention.matches("\\d{1,9}[a-z]+")
+        return !retention.isEmpty()
+                && !retention.equals(FOREVER)
                 && Units.parseDuration(retention).compareTo(needed) < 0;
     }
 

@@ -1,54 +1,30 @@
 package io.mq.cli.backup;
 
-import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/**
- * Saves and restores the consumer groups of a topic. Restored messages are renumbered from 0 without gaps, so a group's
- * new offset is the number of saved messages below its old offset.
- */
+/** Saves and restores the settings, pauses and committed offsets of a topic's consumer groups. */
 final class SavedGroups {
 
     /** These subscriptions end with their connections. Nothing would delete a restored copy. */
     private static final Pattern NON_DURABLE = Pattern.compile("tmp\\.[0-9a-f]{16}|jms\\.shared\\.[^.]*\\..+");
 
     private final List<Json> groups;
-    private final Map<Integer, List<Bookmark>> byPartition = new HashMap<>();
+    private final RestoredOffsets offsets;
 
-    private static final class Bookmark {
-        final String group;
-        final long savedOffset;
-        final boolean isFilteredLogGroup;
-        long restoredOffset;
-
-        Bookmark(Json group, long savedOffset) {
-            this.group = group.text("name");
-            Json settings = group.object("settings");
-            this.isFilteredLogGroup = settings.text("ackMode").equals("LOG")
-                    && !settings.text("filter").isEmpty();
-            this.savedOffset = savedOffset;
-        }
-    }
-
-    SavedGroups(List<Json> groups) {
+    SavedGroups(List<Json> groups, RestoredOffsets offsets) {
         this.groups = groups;
+        this.offsets = offsets;
         for (Json group : groups) {
-            for (Json place : group.objects("partitions")) {
-                byPartition
-                        .computeIfAbsent((int) place.number("partition"), partition -> new ArrayList<>())
-                        .add(new Bookmark(group, place.number("offset")));
-            }
+            group.objects("partitions")
+                    .forEach(place -> offsets.watch(place.number("partition"), place.number("offset")));
         }
     }
 
@@ -70,13 +46,8 @@ final class SavedGroups {
                 .toList();
     }
 
-    /** Returns the total number of dead letters that the given groups have in the topic. */
-    static long dead(List<Json> descriptions, String topic) {
-        return descriptions.stream()
-                .flatMap(group -> group.objects("topics").stream())
-                .filter(queue -> queue.text("topic").equals(topic))
-                .mapToLong(queue -> queue.number("dead"))
-                .sum();
+    static boolean isQueue(Json group) {
+        return group.object("settings").text("ackMode").equals("QUEUE");
     }
 
     private static List<Json> committed(Json group, String topic) {
@@ -87,51 +58,49 @@ final class SavedGroups {
                 .toList();
     }
 
-    void count(PartitionAndOffset saved) {
-        for (Bookmark bookmark : byPartition.getOrDefault(saved.partition(), List.of())) {
-            if (saved.offset() < bookmark.savedOffset) {
-                bookmark.restoredOffset++;
-            }
-        }
+    private long restoredOffset(Json place) {
+        return offsets.of(place.number("partition"), place.number("offset"));
     }
 
     boolean hasOffsets() {
-        return !byPartition.isEmpty();
+        return groups.stream().anyMatch(group -> !group.objects("partitions").isEmpty());
     }
 
     /** Returns whether a restored group starts at the partition's first message. A filtered log group may skip it. */
     boolean needFirstMessage(int partition) {
-        return byPartition.getOrDefault(partition, List.of()).stream()
-                .anyMatch(bookmark -> bookmark.restoredOffset == 0 && !bookmark.isFilteredLogGroup);
+        return groups.stream()
+                .filter(group -> isQueue(group)
+                        || group.object("settings").text("filter").isEmpty())
+                .flatMap(group -> group.objects("partitions").stream())
+                .anyMatch(place -> place.number("partition") == partition && restoredOffset(place) == 0);
     }
 
     /**
      * Creates missing groups and restores the offsets of all groups. An existing group keeps its settings, because
      * changing them would also affect the group's other topics.
      *
+     * @param hasProgress whether the backup has the progress of queue groups, which then start at the first message
      * @param onCreated receives the name of each group that did not exist
      */
-    void restore(RestClient rest, String topic, Consumer<String> onCreated) {
+    void restore(RestClient rest, String topic, boolean hasProgress, Consumer<String> onCreated) {
         for (Json group : groups) {
             Route route = Route.of("groups", group.text("name"));
             if (rest.find(route).isEmpty()) {
-                rest.send("PUT", route, group.object("settings"));
+                Declarations.put(rest, route, group.object("settings"), "filter");
                 onCreated.accept(group.text("name"));
                 if (group.has("pause")) {
                     restorePause(rest, route, group.object("pause"));
                 }
             }
         }
-        byPartition.forEach((partition, bookmarks) -> {
-            for (Bookmark bookmark : bookmarks) {
-                rest.send(
-                        "POST",
-                        Route.of("groups", bookmark.group, "seek"),
-                        new PartitionAndOffset(partition, bookmark.restoredOffset)
-                                .toJson()
-                                .with("topic", topic));
+        for (Json group : groups) {
+            for (Json place : group.objects("partitions")) {
+                Json seek = Json.of("topic", topic)
+                        .with("partition", place.number("partition"))
+                        .with("offset", hasProgress && isQueue(group) ? 0 : restoredOffset(place));
+                rest.send("POST", Route.of("groups", group.text("name"), "seek"), seek);
             }
-        });
+        }
     }
 
     /** Pauses a group for the time that is left of its saved pause. */

@@ -156,10 +156,6 @@ final class SavedMessages {
         return topic.number("messages") + savedBeforeStart + ends.addedOffsets();
     }
 
-    long saved() {
-        return saved;
-    }
-
     /** Returns how many of the expected messages could not be read, for example because they had expired. */
     long missing() {
         return Math.max(0, expected() - saved);

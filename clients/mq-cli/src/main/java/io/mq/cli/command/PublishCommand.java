@@ -14,7 +14,6 @@ import io.mq.cli.message.Publisher;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
-import io.mq.cli.shell.Lines;
 import io.mq.cli.shell.Progress;
 import io.mq.cli.shell.Shell;
 import io.mq.cli.shell.Units;
@@ -193,13 +192,15 @@ public final class PublishCommand implements Runnable {
                 new InputMessage(given, Optional.ofNullable(partition)),
                 Optional.ofNullable(encoding),
                 Optional.ofNullable(keySeparator).map(typed -> typed.replace("\\t", "\t")),
-                isJsonLines());
+                isJsonLines(),
+                0);
     }
 
-    private void publishInput(InputFormat format) throws IOException {
+    private void publishInput(InputFormat unlimited) throws IOException {
         Shell shell = call.shell();
         // Fail now if the topic does not exist, before reading any input from the user or from a pipe.
-        call.rest().get(Route.of("topics", topic));
+        Json settings = call.rest().get(Route.of("topics", topic)).object("effectiveConfig");
+        InputFormat format = unlimited.withLimit(settings.number("messageBytesMax"));
         boolean isInput = file == null || file.equals(shell.directory().resolve("-"));
         boolean isTyped = isInput && shell.isInteractive();
         if (isTyped) {
@@ -211,7 +212,7 @@ public final class PublishCommand implements Runnable {
         try (ReadableByteChannel in = isInput ? shell.in() : FileChannel.open(file)) {
             shell.stop().closeOnStop(in);
             if (isWhole) {
-                publishOne(format.parse(new Lines(in, "the input", shell.stop()).rest()));
+                publishOne(format.readWhole(in, shell.stop()));
             } else if (delay != null || deliverAt != null) {
                 // Publish scheduled messages one by one. Publish streams do not accept scheduled messages, and the
                 // command must print the ID of each.
@@ -226,7 +227,10 @@ public final class PublishCommand implements Runnable {
     /** Publishes one message over REST, which is faster than opening a gRPC stream. */
     private void publishOne(InputMessage message) {
         Route route = Route.of("topics", topic, "messages");
-        Json request = message.toRequest().with("delay", delay).with("deliverAt", deliverAt);
+        Json request = message.toRequest();
+        if (delay != null || deliverAt != null) {
+            request.with("delay", delay).with("deliverAt", deliverAt);
+        }
         Json stored = deduplicationId == null
                 ? call.rest().send("POST", route, request)
                 : call.rest().postOnce(route, request, deduplicationId);

@@ -96,9 +96,9 @@ public record ScheduledCommand(CliInvocation call) {
             @Option(
                             names = {"--count", "-n"},
                             paramLabel = "N",
-                            defaultValue = "20",
-                            description = "Maximum number of messages to show. Default: 20.")
-                    Long count) {
+                            description = "Maximum number of messages to show. Default: 20, or all with --json.")
+                    Long given) {
+        long count = given != null ? given : call.isJson() ? Long.MAX_VALUE : 20;
         OptionValues.require(count > 0, "--count must be at least 1");
         Shell shell = call.shell();
         List<Json> rows = new ArrayList<>();

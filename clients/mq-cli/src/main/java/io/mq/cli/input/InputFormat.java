@@ -6,6 +6,11 @@ import io.mq.batch.HeaderLists;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Encoding;
 import io.mq.cli.message.InputMessage;
+import io.mq.cli.shell.ExitException;
+import io.mq.cli.shell.Lines;
+import io.mq.cli.shell.StopRequest;
+import io.mq.cli.shell.Units;
+import java.nio.channels.ReadableByteChannel;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,9 +22,61 @@ import java.util.OptionalLong;
  *     is a tombstone, empty payloads become tombstones.
  * @param encoding the value of {@code --encoding}, if it was given
  * @param keySeparator the text that separates key and payload in a line
+ * @param messageBytesMax the topic's limit, or 0 if it is unknown
  */
 public record InputFormat(
-        InputMessage given, Optional<Encoding> encoding, Optional<String> keySeparator, boolean isJson) {
+        InputMessage given,
+        Optional<Encoding> encoding,
+        Optional<String> keySeparator,
+        boolean isJson,
+        long messageBytesMax) {
+
+    /** Leaves messages near the limit to the node, which knows their exact size and what it exempts. */
+    private static final int SLACK_BYTES = 128 << 10;
+
+    /** An object may be a REST response with many messages, however low the topic's limit is. */
+    private static final int PAGE_BYTES = 8 << 20;
+
+    /** Parsing JSON holds several copies of it. */
+    private static final int HEAP_SHARE = 12;
+
+    public InputFormat withLimit(long bytes) {
+        return new InputFormat(given, encoding, keySeparator, isJson, bytes);
+    }
+
+    /** Returns a reader that refuses what cannot be a message within the limit, instead of holding it in memory. */
+    Lines linesOf(ReadableByteChannel in, StopRequest stop) {
+        // Base64 in wrapped lines is less than twice as long as its bytes. A JSON escape is up to six times as long.
+        long bytes = encodingOrUtf8() == Encoding.UTF8 && !isJson ? messageBytesMax : 2 * messageBytesMax;
+        if (isJson) {
+            long escaped = 6 * Math.max(messageBytesMax, PAGE_BYTES);
+            bytes = Math.max(bytes, Math.min(escaped, Runtime.getRuntime().maxMemory() / HEAP_SHARE));
+        }
+        long bytesMax = messageBytesMax == 0 ? Long.MAX_VALUE : bytes + SLACK_BYTES;
+        return new Lines(in, "the input", stop, (int) Math.min(bytesMax, Lines.LINE_BYTES_MAX));
+    }
+
+    /** Reads the whole input as one message. */
+    public InputMessage readWhole(ReadableByteChannel in, StopRequest stop) {
+        try {
+            InputMessage message = parse(linesOf(in, stop).rest());
+            if (isTooLarge(message)) {
+                throw ExitException.failed(sizeError());
+            }
+            return message;
+        } catch (Lines.TooLongException e) {
+            throw ExitException.failed(sizeError());
+        }
+    }
+
+    boolean isTooLarge(InputMessage message) {
+        return messageBytesMax > 0 && message.content().payload().length > messageBytesMax + SLACK_BYTES;
+    }
+
+    String sizeError() {
+        return "the message is larger than the limit of %s; divide it, or raise the topic's --message-bytes-max and the node's mq.limits.message-bytes-max"
+                .formatted(Units.size(messageBytesMax == 0 ? Lines.LINE_BYTES_MAX : messageBytesMax));
+    }
 
     Encoding encodingOrUtf8() {
         return encoding.orElse(Encoding.UTF8);
@@ -68,6 +125,7 @@ public record InputFormat(
                         HeaderLists.merge(own.headerList(), given.content().headers()),
                         own.createTimeMillis(),
                         own.isTombstone() || makesTombstone(own.payload())),
-                given.partition().or(message::partition));
+                given.partition().or(message::partition),
+                message.dueAt());
     }
 }

@@ -48,14 +48,13 @@ public final class InputMessages {
         if (bytes > 0 && format.isStrict() && in instanceof SeekableByteChannel file) {
             long start = file.position();
             try {
-                new InputMessages(new Lines(in, "the input", stop), format, bytes, warnings)
-                        .forEach((message, place) -> {});
+                new InputMessages(format.linesOf(in, stop), format, bytes, warnings).forEach((message, place) -> {});
             } catch (ExitException e) {
                 throw e.withOutcome("nothing was published");
             }
             file.position(start);
         }
-        return new InputMessages(new Lines(in, "the input", stop), format, bytes, warnings);
+        return new InputMessages(format.linesOf(in, stop), format, bytes, warnings);
     }
 
     private static long sizeOf(ReadableByteChannel in) {
@@ -68,16 +67,30 @@ public final class InputMessages {
     }
 
     public void forEach(BiConsumer<InputMessage, InputPlace> action) {
-        BiConsumer<InputMessage, InputPlace> counted = action.andThen((message, place) -> count++);
+        BiConsumer<InputMessage, InputPlace> counted = (message, place) -> {
+            if (format.isTooLarge(message)) {
+                throw place.failure(format.sizeError());
+            }
+            action.accept(message, place);
+            count++;
+        };
         if (format.isJson()) {
             new JsonMessages(lines, format, warnings).forEach(counted);
             return;
         }
-        for (byte[] line = lines.next(); line != null; line = lines.next()) {
+        for (byte[] line = nextLine(); line != null; line = nextLine()) {
             if (line.length > 0) {
                 InputPlace place = InputPlace.ofLine(lines.number());
                 counted.accept(parse(line, place), place);
             }
+        }
+    }
+
+    private byte[] nextLine() {
+        try {
+            return lines.next();
+        } catch (Lines.TooLongException e) {
+            throw InputPlace.ofLine(lines.number() + 1).failure(format.sizeError());
         }
     }
 

@@ -29,11 +29,14 @@ final class JsonMessages {
     }
 
     void forEach(BiConsumer<InputMessage, InputPlace> action) {
-        for (byte[] bytes = objects.next(); bytes != null; bytes = objects.next()) {
+        for (byte[] bytes = nextObject(); bytes != null; bytes = nextObject()) {
             Optional<String> text = PlainText.decode(bytes);
             Json json = Json.parse(text.isPresent() ? text.get() : new String(bytes, ISO_8859_1))
                     .orElseThrow(() ->
                             nextPlace(false).failure("the object is not valid JSON; " + JsonObjects.PLAIN_INPUT_HINT));
+            if (json.text("mqBackup").equals("scheduled")) {
+                json = json.object("message").with("dueAt", json.text("dueAt"));
+            }
             boolean isPage = MqJson.isPage(json);
             for (Json message : isPage ? json.objects("messages") : List.of(json)) {
                 place = nextPlace(isPage);
@@ -49,6 +52,14 @@ final class JsonMessages {
             if (isPage && (json.has("nextPageToken") || json.number("remaining") > 0)) {
                 warnings.accept("this is one page of a longer list; mq does not fetch the other pages");
             }
+        }
+    }
+
+    private byte[] nextObject() {
+        try {
+            return objects.next();
+        } catch (Lines.TooLongException e) {
+            throw nextPlace(false).failure(format.sizeError());
         }
     }
 

@@ -16,7 +16,6 @@ import io.mq.cli.message.InputMessage;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.PlainText;
 import io.mq.cli.shell.Spelling;
-import io.mq.cli.shell.Units;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -32,7 +31,7 @@ final class MqJson {
 
     private MqJson() {}
 
-    /** Returns whether the object is a list of messages. The first line of a backup counts as an empty list. */
+    /** Returns whether the object is a list of messages. The lines of a backup that are not messages count as empty lists. */
     static boolean isPage(Json json) {
         return json.has("mqBackup")
                 || (json.members().get("messages") instanceof JsonArray all
@@ -66,7 +65,7 @@ final class MqJson {
         if (flatHeaders != null) {
             record = record.withHeaders(flatHeaders);
         }
-        Optional<Duration> ttl = line.find("ttl").map(Units::parseDuration);
+        Optional<Duration> ttl = line.ttl();
         if (ttl.isPresent()) {
             if (ttl.get().isZero()) {
                 throw new IllegalArgumentException("ttl must be at least 1ms");
@@ -74,7 +73,7 @@ final class MqJson {
             record = record.with(List.of(
                     new Header(Record.TTL_HEADER, Long.toString(ttl.get().toMillis()))));
         }
-        return new InputMessage(Content.of(record), line.partition());
+        return new InputMessage(Content.of(record), line.partition(), line.dueAt());
     }
 
     private static Map<String, Object> membersOf(Json json, Set<String> objects) {

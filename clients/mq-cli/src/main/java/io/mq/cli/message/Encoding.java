@@ -2,7 +2,7 @@ package io.mq.cli.message;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.Base64;
+import io.mq.batch.Base64Text;
 import java.util.Locale;
 
 /** The text encoding of a key and payload in arguments, input lines and JSON. */
@@ -30,7 +30,7 @@ public enum Encoding {
 
     public byte[] decode(byte[] text) {
         try {
-            return this == UTF8 ? text : Base64.getDecoder().decode(new String(text, UTF_8).replaceAll("\\s", ""));
+            return this == UTF8 ? text : Base64Text.decode(new String(text, UTF_8).replaceAll("\\s", ""));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("the key or payload is not base64", e);
         }

@@ -1,7 +1,9 @@
 package io.mq.cli.message;
 
 import io.mq.cli.node.Grpc;
+import io.mq.cli.node.RefusedException;
 import io.mq.cli.node.RestClient;
+import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.StopRequest;
 import io.mq.client.MqException;
@@ -26,6 +28,8 @@ public final class Publisher {
 
     private static final Duration CONFIRMATION_CHECK = Duration.ofMillis(5);
 
+    private final RestClient rest;
+    private final String topic;
     private final Producer producer;
     private final AtomicLong confirmed = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
@@ -45,7 +49,9 @@ public final class Publisher {
         }
     }
 
-    private Publisher(Producer producer) {
+    private Publisher(RestClient rest, String topic, Producer producer) {
+        this.rest = rest;
+        this.topic = topic;
         this.producer = producer;
     }
 
@@ -57,9 +63,12 @@ public final class Publisher {
     public static long publish(RestClient rest, String topic, StopRequest stop, Consumer<Publisher> source) {
         return Grpc.with(
                 rest,
-                client -> new Publisher(client.producer(ProducerConfig.builder(topic)
-                                .deliveryTimeout(DELIVERY_TIMEOUT)
-                                .build()))
+                client -> new Publisher(
+                                rest,
+                                topic,
+                                client.producer(ProducerConfig.builder(topic)
+                                        .deliveryTimeout(DELIVERY_TIMEOUT)
+                                        .build()))
                         .run(source, stop));
     }
 
@@ -70,9 +79,15 @@ public final class Publisher {
             source.accept(this);
         } catch (ExitException e) {
             finish(stop);
-            throw e.withOutcome(summary());
+            throw (earliest.get() == null ? e : earliest.get().toExit()).withOutcome(summary());
         }
         finish(stop);
+        if (confirmed.get() < sent) {
+            throw (earliest.get() == null
+                            ? ExitException.failed("stopped")
+                            : earliest.get().toExit())
+                    .withOutcome(summary());
+        }
         return sent;
     }
 
@@ -82,12 +97,32 @@ public final class Publisher {
             throw earliest.get().toExit();
         }
         try {
-            producer.send(message.toMessage(), (published, failure) -> count(place, failure));
+            if (message.dueAt().isPresent()) {
+                schedule(message, place);
+            } else {
+                producer.send(message.toMessage(), (published, failure) -> count(place, failure));
+            }
         } catch (MqException e) {
             throw new Failure(place, e).toExit();
         }
         sent++;
         lastPlace = place;
+    }
+
+    /** Uses REST, because publish streams do not accept scheduled messages. */
+    private void schedule(InputMessage message, InputPlace place) {
+        try {
+            rest.send("POST", Route.of("topics", topic, "messages"), message.toRequest());
+            confirmed.incrementAndGet();
+        } catch (ExitException e) {
+            if (!(e instanceof RefusedException refusal)
+                    || refusal.problem().text("reason").equals("OUTCOME_UNKNOWN")) {
+                unknown.incrementAndGet();
+                sent++;
+                lastPlace = place;
+            }
+            throw place.failure(e.getMessage());
+        }
     }
 
     private void count(InputPlace place, MqException failure) {
@@ -104,12 +139,6 @@ public final class Publisher {
             stop.awaitRequest(CONFIRMATION_CHECK);
         }
         producer.close(STOP_TIMEOUT);
-        if (confirmed.get() < sent) {
-            throw (earliest.get() == null
-                            ? ExitException.failed("stopped")
-                            : earliest.get().toExit())
-                    .withOutcome(summary());
-        }
     }
 
     private String summary() {

@@ -101,7 +101,13 @@ public final class RestClient {
     /** Posts with an idempotency key. The key is sent as a display string (RFC 9651), which can hold any character. */
     public Json postOnce(Route route, Json body, String key) {
         String escaped = HexFormat.of().withPrefix("%").formatHex(key.getBytes(UTF_8));
-        return json(execute("POST", route, body, Map.of("Accept", JSON, "Idempotency-Key", "%\"" + escaped + "\"")));
+        return json(execute(
+                "POST", route, body.toString(), Map.of("Accept", JSON, "Idempotency-Key", "%\"" + escaped + "\"")));
+    }
+
+    /** Posts one JSON object per line. */
+    public void postLines(Route route, String lines) {
+        requireSuccess(execute("POST", route, lines, Map.of("Accept", JSON)));
     }
 
     /** Creates a resource. Returns false if an identical resource already existed. */
@@ -151,10 +157,10 @@ public final class RestClient {
     }
 
     private Response execute(String method, Route route, Json body, String accept) {
-        return execute(method, route, body, Map.of("Accept", accept));
+        return execute(method, route, body == null ? "" : body.toString(), Map.of("Accept", accept));
     }
 
-    private Response execute(String method, Route route, Json body, Map<String, String> headers) {
+    private Response execute(String method, Route route, String body, Map<String, String> headers) {
         boolean isRead = method.equals("GET");
         if (!isRead) {
             stop.setOutcomeIfStopped("the node may have applied the change");
@@ -162,7 +168,7 @@ public final class RestClient {
         for (int retries = 0; ; retries++) {
             Response response = isRead && !outageMax.isZero()
                     ? getThroughOutage(route, headers)
-                    : http.send(method, route, body == null ? "" : body.toString(), headers);
+                    : http.send(method, route, body, headers);
             boolean isBusy =
                     (isRead && response.status() == HttpStatus.SC_TOO_MANY_REQUESTS) || isSafeToRepeat(response);
             if (!isBusy || retries == BUSY_RETRIES_MAX || stop.awaitRequest(BUSY_PAUSE)) {
@@ -237,7 +243,8 @@ public final class RestClient {
         if (problem.text("reason").equals("CORRUPT_DATA")) {
             throw new CorruptReadException(text, problem.object("metadata"));
         }
-        throw ExitException.failed(text + (lacksCredentials ? "; authenticate with --user or --token-file" : ""));
+        throw new RefusedException(
+                text + (lacksCredentials ? "; authenticate with --user or --token-file" : ""), problem);
     }
 
     private String unexpectedResponse(Response response) {

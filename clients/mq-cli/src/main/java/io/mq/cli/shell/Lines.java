@@ -13,7 +13,7 @@ public final class Lines {
     /**
      * The maximum line length. It fits the base64 form of the largest message that a node can be configured to accept.
      */
-    private static final int LINE_BYTES_MAX = 256 << 20;
+    public static final int LINE_BYTES_MAX = 256 << 20;
 
     /**
      * How long to wait at end of input, to see whether Ctrl-C caused it. Ctrl-C also kills the program that pipes into
@@ -25,6 +25,7 @@ public final class Lines {
     private final ReadableByteChannel in;
     private final String name;
     private final StopRequest stop;
+    private final int bytesMax;
 
     /** Holds the bytes that have been read but not yet returned, from {@link #start} to {@link #end}. */
     private byte[] buffer = new byte[64 << 10];
@@ -39,7 +40,20 @@ public final class Lines {
     private long bytesRead;
     private boolean hasEnded;
 
+    /** Thrown as soon as a line or record is known to be too long, without reading its rest. */
+    public static final class TooLongException extends ExitException {
+        private TooLongException(String message) {
+            super(message);
+        }
+    }
+
     public Lines(ReadableByteChannel in, String name, StopRequest stop) {
+        this(in, name, stop, LINE_BYTES_MAX);
+    }
+
+    /** @param bytesMax the most memory for one line or record */
+    public Lines(ReadableByteChannel in, String name, StopRequest stop, int bytesMax) {
+        this.bytesMax = bytesMax;
         this.in = in;
         this.name = name;
         this.stop = stop;
@@ -154,10 +168,10 @@ public final class Lines {
             System.arraycopy(buffer, start, buffer, 0, end - start);
             end -= start;
             start = 0;
-        } else if (buffer.length < LINE_BYTES_MAX) {
-            buffer = Arrays.copyOf(buffer, 2 * buffer.length);
+        } else if (buffer.length < bytesMax) {
+            buffer = Arrays.copyOf(buffer, Math.min(2 * buffer.length, bytesMax));
         } else {
-            throw ExitException.failed(name + " contains a line or message larger than 256 MiB, which no node accepts");
+            throw new TooLongException("%s contains a line larger than %s".formatted(name, Units.size(bytesMax)));
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.mq.cli.shell;
 
+import io.mq.batch.DurationParser;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -20,7 +20,9 @@ public final class Units {
 
     private static final List<String> SIZES = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final Pattern SIZE = Pattern.compile("(?i)(\\d{1,18}) ?(?:([kmgt])(b|ib?)?|b)?");
-    private static final Pattern DURATION_PATTERN = Pattern.compile("(?i)(\\d{1,9})(ms|s|m|h|d)");
+
+    /** Tells an age or a delay from a timestamp. */
+    private static final Pattern DURATION_PATTERN = Pattern.compile("\\d+\\s*[a-zA-Z]+");
 
     private Units() {}
 
@@ -55,25 +57,11 @@ public final class Units {
     }
 
     public static Duration parseDuration(String text) {
-        Matcher span = DURATION_PATTERN.matcher(text);
-        if (!span.matches()) {
-            throw new IllegalArgumentException(
-                    "'%s' is not a valid duration, such as 250ms, 10s, 5m, 2h or 7d".formatted(text));
+        try {
+            return DurationParser.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'%s' %s".formatted(text, e.getMessage()), e);
         }
-        // Other tools write months as "M". Reading it as minutes would make a trim delete almost everything.
-        if (span.group(2).equals("M")) {
-            throw new IllegalArgumentException(
-                    "'%s' could mean minutes or months; write minutes as 5m, and months in days, as 30d"
-                            .formatted(text));
-        }
-        ChronoUnit unit = switch (span.group(2).toLowerCase(Locale.ROOT)) {
-            case "ms" -> ChronoUnit.MILLIS;
-            case "s" -> ChronoUnit.SECONDS;
-            case "m" -> ChronoUnit.MINUTES;
-            case "h" -> ChronoUnit.HOURS;
-            default -> ChronoUnit.DAYS;
-        };
-        return Duration.of(Long.parseLong(span.group(1)), unit);
     }
 
     /** Parses a timestamp with a zone offset, or a relative time. For example, "90m" means 90 minutes ago. */

@@ -31,12 +31,16 @@ class BackupFileTest {
         Content zeros = new Content(Optional.empty(), new byte[2 << 20], Map.of());
 
         file.write(
-                Json.empty(), sink -> sink.accept(new CliMessage("t", 0, 0, Instant.EPOCH, zeros, Optional.empty())));
+                Json.empty(),
+                (entries, sink, scratch) ->
+                        sink.accept(new CliMessage("t", 0, 0, Instant.EPOCH, zeros, Optional.empty())));
 
         try (InputStream in = new GZIPInputStream(Files.newInputStream(path))) {
             assertThat(in.readAllBytes().length).isBetween(2 << 20, 3 << 20);
         }
-        file.read((message, line) -> assertThat(message.content().payload()).isEqualTo(zeros.payload()));
+        file.read(
+                entry -> {},
+                (message, line) -> assertThat(message.content().payload()).isEqualTo(zeros.payload()));
     }
 
     @Test
@@ -49,10 +53,11 @@ class BackupFileTest {
 
         file.write(
                 Json.of("config", Json.of("cleanupPolicy", "compact")),
-                sink -> sink.accept(new CliMessage("t", 0, 0, Instant.EPOCH, saved, Optional.empty())));
-        Json head = file.read((message, line) -> restored.add(message.content()));
+                (entries, sink, scratch) ->
+                        sink.accept(new CliMessage("t", 0, 0, Instant.EPOCH, saved, Optional.empty())));
+        Json head = file.read(entry -> {}, (message, line) -> restored.add(message.content()));
 
-        assertThat(head.number("mqBackup")).isEqualTo(2);
+        assertThat(head.number("mqBackup")).isEqualTo(3);
         assertThat(restored).singleElement().matches(Content::isTombstone);
         assertThat(restored.get(0).headerList()).isEqualTo(saved.headerList());
         assertThat(restored.get(0).createTimeMillis()).isEqualTo(saved.createTimeMillis());

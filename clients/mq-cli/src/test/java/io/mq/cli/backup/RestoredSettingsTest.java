@@ -15,6 +15,7 @@ class RestoredSettingsTest {
 
     private static final Json TOPIC = json("'name':'t','partitions':[{'partition':0,'endOffset':2,'bytes':500}]");
 
+    private final RestoredOffsets offsets = new RestoredOffsets();
     private final List<String> notes = new ArrayList<>();
 
     private static Json json(String members) {
@@ -27,7 +28,7 @@ class RestoredSettingsTest {
         Json saved = json("'kafkaConfig':{'compression.type':'gzip'}");
 
         assertThat(new RestoredSettings(saved, Json.empty(), notes::add)
-                        .afterRestoring(TOPIC, Duration.ZERO, new SavedGroups(List.of())))
+                        .afterRestoring(TOPIC, Duration.ZERO, new SavedGroups(List.of(), offsets)))
                 .isEqualTo(saved);
     }
 
@@ -48,7 +49,7 @@ class RestoredSettingsTest {
         RestoredSettings settings = new RestoredSettings(json(saved), json(defaults), notes::add);
 
         assertThat(settings.whileRestoring()).isEqualTo(json(during));
-        assertThat(settings.afterRestoring(TOPIC, Duration.ofHours(2), new SavedGroups(List.of())))
+        assertThat(settings.afterRestoring(TOPIC, Duration.ofHours(2), new SavedGroups(List.of(), offsets)))
                 .isEqualTo(json(after));
         assertThat(notes.isEmpty()).isEqualTo(json(saved).equals(json(after)));
     }
@@ -56,9 +57,9 @@ class RestoredSettingsTest {
     @ParameterizedTest
     @CsvSource({"false,, false", "true,, true", "false, 7, true", "false, 8, false", "true, 8, false"})
     void deleteSettledIsAppliedOnlyIfItKeepsEveryMessage(boolean keepsUnsettled, Long offset, String isApplied) {
-        SavedGroups groups =
-                new SavedGroups(offset == null ? List.of() : List.of(json("'partitions':[{'offset':" + offset + "}]")));
-        groups.count(new PartitionAndOffset(0, 7));
+        SavedGroups groups = new SavedGroups(
+                offset == null ? List.of() : List.of(json("'partitions':[{'offset':" + offset + "}]")), offsets);
+        offsets.count(new PartitionAndOffset(0, 7));
         Json saved = Json.of("deleteSettled", true).with("keepUnsettled", keepsUnsettled);
 
         Json config =
@@ -70,7 +71,7 @@ class RestoredSettingsTest {
     @Test
     void filteredLogGroupDoesNotProtectRestoredMessages() {
         SavedGroups groups = new SavedGroups(
-                List.of(json("'settings':{'ackMode':'LOG','filter':'a = 1'},'partitions':[{'offset':0}]")));
+                List.of(json("'settings':{'ackMode':'LOG','filter':'a = 1'},'partitions':[{'offset':0}]")), offsets);
         RestoredSettings settings = new RestoredSettings(json("'deleteSettled':true"), Json.empty(), notes::add);
 
         assertThat(settings.afterRestoring(TOPIC, Duration.ZERO, groups)).isEqualTo(json("'deleteSettled':false"));

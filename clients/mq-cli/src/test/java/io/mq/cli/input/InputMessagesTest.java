@@ -14,8 +14,10 @@ import io.mq.cli.shell.StopRequest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.channels.Channels;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +37,7 @@ class InputMessagesTest {
         InputMessage options = new InputMessage(new Content(Optional.empty(), new byte[0], Map.of()), Optional.empty());
         return InputMessages.open(
                 Channels.newChannel(in),
-                new InputFormat(options, encoding, Optional.empty(), isJson),
+                new InputFormat(options, encoding, Optional.empty(), isJson, 1 << 20),
                 new StopRequest(),
                 warnings::add);
     }
@@ -48,6 +50,31 @@ class InputMessagesTest {
                     + content.preview(content.payload(), 99) + " {" + String.join(", ", content.shownHeaders()) + "}");
         });
         return messages;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, UTF8, YQ==, ''", "false, BASE64, YQ==, ''", "true, UTF8, {\"payload\":1}, {\"payload\":\""})
+    void endlessMessageIsRefusedWithTheLimit(boolean json, Encoding given, String first, String start) {
+        isJson = json;
+        encoding = Optional.of(given);
+        InputStream endless = new InputStream() {
+            @Override
+            public int read() {
+                return 'a';
+            }
+
+            @Override
+            public int read(byte[] target, int offset, int length) {
+                Arrays.fill(target, offset, offset + length, (byte) 'a');
+                return length;
+            }
+        };
+        InputStream in =
+                new SequenceInputStream(new ByteArrayInputStream((first + "\n" + start).getBytes(ISO_8859_1)), endless);
+
+        assertThatThrownBy(() -> open(in).forEach((message, place) -> messages.add(place.toString())))
+                .hasMessageContaining("line 2: the message is larger than the limit of 1.0 MiB");
+        assertThat(messages).containsExactly("line 1");
     }
 
     private static String expand(String row) {

@@ -25,8 +25,8 @@ class UnitsTest {
 
     @Test
     void capitalMIsNotTakenForMinutes() {
-        assertThatThrownBy(() -> Units.parseTime("6M")).hasMessageContaining("minutes or months");
-        assertThatThrownBy(() -> Units.parseDueTime("6M")).hasMessageContaining("minutes or months");
+        assertThatThrownBy(() -> Units.parseTime("6M")).hasMessageContaining("months or minutes");
+        assertThatThrownBy(() -> Units.parseDueTime("6M")).hasMessageContaining("months or minutes");
         assertThat(Units.parseDuration("6MS")).hasMillis(6);
     }
 

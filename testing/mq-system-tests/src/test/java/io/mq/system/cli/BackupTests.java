@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.cli.shell.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,7 +84,115 @@ abstract class BackupTests extends WithNode {
         run("backup save NAME file").ok();
         run("backup restore file NAME-copy --groups").ok();
 
+        assertThat(run("group why NAME NAME-copy 0:0").ok()).contains("delayed");
+        run("group free NAME NAME-copy -m 0:0").ok();
         assertThat(run("consume NAME-copy -g NAME -e").ok()).isEqualTo("old\nnew\n");
+    }
+
+    @Test
+    void restoreBringsBackScheduledMessagesAndSchedules() {
+        run("topic create NAME -p 2").ok();
+        run("publish NAME later -p 1 -k a -H b=c --ttl 1h --delay 14d").ok();
+        run("schedule declare NAME nightly bill --cron '30 2 * * *' --tz Asia/Tokyo -k a -H b=c --ttl 1h")
+                .ok();
+        run("schedule declare NAME often --every 1d --missed none").ok();
+        run("schedule pause NAME often").ok();
+        Supplier<List<String>> contents =
+                () -> Stream.of("scheduled list NAME", "schedule describe NAME nightly", "schedule describe NAME often")
+                        .map(command -> json(command)
+                                .with("scheduleId", null)
+                                .with("timestamp", null)
+                                .with("createdAt", null)
+                                .toString())
+                        .toList();
+        List<String> before = contents.get();
+
+        run("backup save NAME file").ok();
+        run("topic delete NAME").ok();
+        run("backup restore file").ok();
+
+        assertThat(contents.get()).isEqualTo(before);
+    }
+
+    @Test
+    void restoreBringsBackFailedJobsAndRepeatsNoFinishedOne() {
+        run("topic create NAME").ok();
+        run("group create NAME --topic NAME --max-attempts 1 --after-last-attempt park_key")
+                .ok();
+        run("publish NAME -K: -H h=1", "a:gone\nb:done\nc:parked\nb:done\nb:dead\n")
+                .ok();
+        run("consume NAME -g NAME -n 5 --exec 'case $(cat) in parked) exit 1;; gone|dead) exit 65;; esac'");
+        awaitWithTimeout().until(() -> run("consume NAME.dlq -e").output().equals("gone\ndead\n"));
+        run("dead-letters edit NAME -m 0:4 --payload mended --remove-header h -H i=2")
+                .ok();
+        run("topic trim NAME --before 2").ok();
+        run("publish NAME -K:", "c:blocked\nb:waits\n").ok();
+
+        run("backup save NAME file").ok();
+        run("topic delete NAME").ok();
+        run("group delete NAME").ok();
+        Json restored = json("backup restore file --groups");
+
+        assertThat(List.of(restored.number("dead"), restored.number("parked"))).containsExactly(2L, 1L);
+        assertThat(run("dead-letters list NAME").ok())
+                .containsPattern(
+                        "0 +1 +rejected +exit status 65 +a +gone\\s+0 +3 +1 +rejected +exit status 65 +b +mended");
+        assertThat(run("dead-letters list NAME --state parked").ok()).contains("attempts_exhausted", "parked");
+        assertThat(run("consume NAME -g NAME -n 1").ok()).isEqualTo("waits\n");
+        run("dead-letters redrive NAME").ok();
+        assertThat(run("consume NAME -g NAME -e -f '%s %h\\n'").ok().lines())
+                .containsExactlyInAnyOrder("gone h=1", "parked h=1", "mended i=2", "blocked ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void backupOfAnEarlierReleaseIsRestored(int format) throws IOException {
+        String lines = """
+                {"mqBackup":%d,"partitions":1,"groups":[{"name":"%s","partitions":[{"partition":0,"offset":8}],\
+                "settings":{"ackMode":"QUEUE","filter":"zip = 010"}}]}
+                {"partition":0,"offset":5,"timestamp":"2026-01-31T12:00:00Z","payload":"done","headers":{"zip":"8"}}
+                {"partition":0,"offset":8,"timestamp":"2026-01-31T12:00:00Z","payload":"next","headers":{"zip":"8"}}
+                """.formatted(format, name);
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file("file")))) {
+            out.write(lines.getBytes(UTF_8));
+        }
+
+        run("backup restore file NAME --groups").ok();
+
+        assertThat(run("consume NAME -g NAME -e").ok()).isEqualTo("next\n");
+    }
+
+    @Test
+    void importKeepsDueTimesUnlessAnOptionReplacesThem() throws IOException {
+        Stream.of("", "-list", "-backup", "-now")
+                .forEach(suffix -> run("topic create NAME" + suffix).ok());
+        run("publish NAME --delay 14d --ttl 1h", numbers(21)).ok();
+        String export = run("scheduled list NAME --json").ok();
+        run("backup save NAME file").ok();
+
+        run("publish NAME-list --json", export).ok();
+        run("publish NAME-now --json --delay 0s", export).ok();
+        try (InputStream in = new GZIPInputStream(Files.newInputStream(file("file")))) {
+            run("publish NAME-backup --json", new String(in.readAllBytes(), UTF_8))
+                    .ok();
+        }
+
+        String assigned = "\"(scheduleId|timestamp)\":\"[^\"]+\"";
+        for (String copy : List.of("NAME-list", "NAME-backup")) {
+            assertThat(run("scheduled list --json " + copy).ok().replaceAll(assigned, ""))
+                    .hasLineCount(21)
+                    .isEqualTo(export.replaceAll(assigned, ""));
+        }
+        assertThat(run("consume NAME-now -n 21").ok()).isEqualTo(numbers(21));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--whole", "--delay 1h", "--encoding base64"})
+    void oversizedInputIsRefusedWithTheLimit(String options) {
+        run("topic create NAME --message-bytes-max 1KiB").ok();
+
+        assertThat(run("publish NAME " + options, "a".repeat(1 << 20)).failed(1))
+                .contains("larger than the limit of 1.0 KiB");
     }
 
     @Test
