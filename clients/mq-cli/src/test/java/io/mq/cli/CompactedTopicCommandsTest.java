@@ -26,22 +26,6 @@ class CompactedTopicCommandsTest extends WithRecordingNode {
     }
 
     @Test
-    void addingPartitionsIsExplainedBeforeTheConfirmation() {
-        responder = request -> "{\"config\": {\"cleanupPolicy\": \"compact\"}, \"partitions\": [{}]}";
-        assertThat(mq.onTerminal()
-                        .run("topic alter t -p 2 --server " + url, "n\n")
-                        .failed(1))
-                .contains("tombstones", "nothing was changed");
-        assertThat(requests).noneMatch(request -> request.startsWith("PATCH"));
-        assertThat(mq.run("topic alter t -p 2").failed(0)).contains("tombstones");
-        assertThat(mq.run("topic alter t -p 1").failed(0)).doesNotContain("tombstones");
-        responder = request -> "{}";
-        assertThat(mq.run("topic alter t -p 2").failed(0)).doesNotContain("tombstones");
-        assertThat(mq.run("topic alter t -p 2 --cleanup-policy compact").failed(0))
-                .contains("tombstones");
-    }
-
-    @Test
     void upperBoundsAndRemovedOffsetsAreExplained() {
         responder = request -> """
                 {"config": {"cleanupPolicy": "compact"}, "topics": [{"name": "t", "compacted": true}],

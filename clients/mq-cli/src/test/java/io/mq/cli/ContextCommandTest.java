@@ -73,7 +73,7 @@ class ContextCommandTest extends WithRecordingNode {
         responder = request -> "{\"changed\": 1}";
 
         assertThat(mq.onTerminal().run(command, "\n").failed(1)).contains(target + "? [y/N]");
-        assertThat(requests).allMatch(request -> request.startsWith("GET") || request.contains("\"dryRun\":true"));
+        assertThat(requests).allMatch(request -> request.startsWith("GET") || request.matches(".*dryRun\\W+true.*"));
         assertThat(mq.run(command).failed(0)).contains(target);
         assertThat(mq.onTerminal().run(command + " --yes").failed(0)).contains(target);
         mq.onTerminal().run(command, "y\n").ok();

@@ -14,7 +14,7 @@ class PruneAndGapCommandsTest extends WithRecordingNode {
         assertThat(requests).singleElement().asString().contains("\"dryRun\":true");
 
         mq.run("group prune --idle 7d --prefix a").ok();
-        assertThat(requests).last().asString().contains("\"dryRun\":false", "\"force\":false", "\"prefix\":\"a\"");
+        assertThat(requests).last().asString().doesNotContain("dryRun").contains("\"force\":false", "\"prefix\":\"a\"");
     }
 
     @Test

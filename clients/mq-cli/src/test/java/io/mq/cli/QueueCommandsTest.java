@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QueueCommandsTest extends WithRecordingNode {
 
     @Test
-    void discardSendsExpectedStateAndCount() {
-        responder = request -> "{\"changed\": 1}";
+    void discardSendsStateAndPlan() {
+        responder = request -> "{\"changed\": 1, \"plan\": \"p\"}";
 
         mq.run("dead-letters discard g t -m 0:7").ok();
 
@@ -19,7 +19,7 @@ class QueueCommandsTest extends WithRecordingNode {
                 .last()
                 .asString()
                 .startsWith("POST /api/v1/topics/t/groups/g/discard ")
-                .contains("\"offset\":7", "\"state\":\"dead\"", "\"expected\":1")
+                .contains("\"offset\":7", "\"state\":\"dead\"", "\"plan\":\"p\"")
                 .doesNotContain("dryRun");
     }
 
@@ -64,11 +64,11 @@ class QueueCommandsTest extends WithRecordingNode {
     @ParameterizedTest
     @ValueSource(strings = {"redrive", "discard"})
     void dryRunOnlyCounts(String verb) {
-        responder = request -> "{\"changed\": 3, \"matched\": 3}";
+        responder = request -> "{\"changed\": 3, \"matched\": 3, \"effects\": [{\"text\": \"3 messages\"}]}";
 
         assertThat(mq.run("dead-letters " + verb + " g t --search pay --dry-run")
                         .errors())
-                .contains("Would " + verb + " 3 messages");
+                .contains("3 messages", "Nothing was changed");
         assertThat(requests)
                 .filteredOn(request -> request.startsWith("POST"))
                 .singleElement()
@@ -81,8 +81,26 @@ class QueueCommandsTest extends WithRecordingNode {
         responder = request -> "{\"changed\": 3}";
 
         assertThat(mq.run("dead-letters discard g t --reason x --dry-run").errors())
-                .contains("Would discard 3 messages");
+                .contains("Nothing was changed");
         assertThat(requests).singleElement().asString().contains("/discard");
+    }
+
+    @Test
+    void redriveBesideARunningOneDoesNotWaitForIt() {
+        responder = request -> "{\"matched\": 1, \"immediate\": true, \"state\": \"running\", \"remaining\": 580}";
+
+        assertThat(mq.run("dead-letters redrive g t -m 7").failed(0)).contains("Redrove 1 message", "still running");
+        assertThat(requests).allMatch(request -> request.startsWith("POST"));
+    }
+
+    @Test
+    void seekSkipsUnsettledMessagesOnlyOnRequest() {
+        mq.run("group seek g t --to 1h").ok();
+        mq.run("group seek g t --to 1h --skip-unsettled").ok();
+
+        assertThat(requests)
+                .map(request -> request.contains("\"skipUnsettled\":true"))
+                .containsExactly(false, true);
     }
 
     @Test

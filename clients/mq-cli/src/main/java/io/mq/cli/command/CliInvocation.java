@@ -68,6 +68,11 @@ public final class CliInvocation {
         return skipsConfirmation;
     }
 
+    /** Returns whether a destructive command prompts for confirmation. */
+    boolean asks() {
+        return shell.isInteractive() && !skipsConfirmation;
+    }
+
     RestClient rest() {
         if (rest == null) {
             rest = new RestClient(target.resolve(), TIMEOUT, shell.stop(), this::warnOnce);
@@ -121,7 +126,7 @@ public final class CliInvocation {
         Optional<String> implicitSource = target.implicitSource();
         String what = action + " at " + rest().target().server()
                 + implicitSource.map(by -> " (" + by + ")").orElse("");
-        if (shell.isInteractive() && !skipsConfirmation) {
+        if (asks()) {
             if (!shell.confirm(what + "?")) {
                 throw ExitException.failed("nothing was changed");
             }

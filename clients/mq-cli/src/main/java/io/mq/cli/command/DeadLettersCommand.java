@@ -249,21 +249,36 @@ public record DeadLettersCommand(CliInvocation call) {
                 .toJson()
                 .with("perSecond", perSecond)
                 .with("action", action)
-                .with("state", state)
-                .with("dryRun", selection.isDryRun ? true : null);
+                .with("state", state);
         Route route = queue.route(call).below("redrive");
-        Json begun = call.rest().send("POST", route, request);
-        MatchReport matches = new MatchReport(call, queue.group(), queue.topic(), state, selection.filter);
-        long matched =
-                begun.has("matched") ? begun.number("matched") : begun.number("redriven") + begun.number("remaining");
-        if (matched == 0 && (action == null || begun.has("matched"))) {
-            matches.showNothingToChange("redrive", begun);
-        } else if (selection.isDryRun) {
-            matches.showDryRun("redrive", matched, begun);
-        } else {
-            Json job = isDetached || action != null ? begun : awaitEnd(route, begun);
-            call.show(job, report -> report.table(List.of(job), "state", "redriven", "remaining"));
+        if (action != null && !action.equalsIgnoreCase("start")) {
+            showJob(call.rest().send("POST", route, request.with("dryRun", selection.isDryRun ? true : null)));
+            return;
         }
+        PlannedChange redrive = new PlannedChange(call, "POST", route, request);
+        Json preview = redrive.dryRun();
+        MatchReport matches = new MatchReport(call, queue.group(), queue.topic(), state, selection.filter);
+        if (preview.number("matched") == 0) {
+            matches.showNothingToChange("redrive", preview);
+            return;
+        }
+        if (selection.isDryRun) {
+            matches.showDryRun(redrive, preview);
+            return;
+        }
+        Json begun = redrive.confirm(preview, "Redrive messages of group '" + queue.group() + "'");
+        if (begun.text("immediate").equals("true")) {
+            call.done(
+                    begun,
+                    "Redrove %s. The earlier redrive is still %s."
+                            .formatted(Units.count(begun.number("matched"), "message"), begun.text("state")));
+        } else {
+            showJob(isDetached || action != null ? begun : awaitEnd(route, begun));
+        }
+    }
+
+    private void showJob(Json job) {
+        call.show(job, report -> report.table(List.of(job), "state", "redriven", "remaining"));
     }
 
     private Json awaitEnd(Route route, Json begun) {
@@ -297,8 +312,9 @@ public record DeadLettersCommand(CliInvocation call) {
                     String state) {
         OptionValues.require(selection.selectorCount() == 1, "select messages with exactly one of " + SELECTORS);
         Route route = queue.route(call);
-        Json request = selection.toJson().with("state", state);
-        Json counted = call.rest().send("POST", route.below("discard"), request.with("dryRun", true));
+        PlannedChange discard = new PlannedChange(
+                call, "POST", route.below("discard"), selection.toJson().with("state", state));
+        Json counted = discard.dryRun();
         long count = counted.number("changed");
         if (selection.places != null && count < Set.copyOf(selection.places).size()) {
             throw ExitException.failed(
@@ -310,17 +326,10 @@ public record DeadLettersCommand(CliInvocation call) {
             return;
         }
         if (selection.isDryRun) {
-            matches.showDryRun("discard", count, counted);
+            matches.showDryRun(discard, counted);
             return;
         }
-        call.confirm("Discard %s of group '%s'".formatted(Units.count(count, "message"), queue.group()));
-        // Send the message count that the user confirmed. The node then rejects the request if the number of matching
-        // messages changed while the prompt was open.
-        Json result = call.rest()
-                .send(
-                        "POST",
-                        route.below("discard"),
-                        request.with("dryRun", null).with("expected", count));
+        Json result = discard.confirm(counted, "Discard messages of group '" + queue.group() + "'");
         call.done(result, "Discarded " + Units.count(result.number("changed"), "message") + ".");
     }
 

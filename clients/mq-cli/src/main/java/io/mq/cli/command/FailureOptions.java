@@ -12,8 +12,8 @@ final class FailureOptions {
 
     @Option(
             names = "--cause",
-            paramLabel = "rejected|attempts_exhausted|lease_expired|time_limit",
-            description = "Select messages with this failure cause.")
+            paramLabel = "rejected|attempts_exhausted|lease_expired|time_limit|none",
+            description = "Select messages with this failure cause; none for those that a worker has parked.")
     private String cause;
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Select messages with exactly this reason.")

@@ -245,6 +245,15 @@ public record GroupCommand(CliInvocation call) {
                                 "oldestAge",
                                 "prepared")
                         .table(
+                                group.objects("topics"),
+                                "topic",
+                                "acknowledged",
+                                "filtered",
+                                "expired",
+                                "skipped",
+                                "removed",
+                                "deadDeleted")
+                        .table(
                                 group.objects("partitions"),
                                 "topic",
                                 "partition",
@@ -298,8 +307,10 @@ public record GroupCommand(CliInvocation call) {
     void alter(@Parameters(paramLabel = "GROUP") String name, @Mixin Settings settings) {
         OptionValues.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --max-attempts 3");
         Route group = Route.of("groups", name);
-        // Check that the group exists, because the PATCH would create a new group for a mistyped name.
-        call.rest().get(group);
+        if (settings.isQueue || settings.topics != null) {
+            // With either of these, the PATCH declares the group, and would create one for a mistyped name.
+            call.rest().get(group);
+        }
         call.done(call.rest().send("PATCH", group, settings.toJson()), "Changed group '" + name + "'.");
     }
 
@@ -325,10 +336,16 @@ public record GroupCommand(CliInvocation call) {
     @Command(
             name = "delete",
             aliases = {"rm", "del", "remove"},
-            description = "Delete a group and its committed offsets.")
-    void delete(@Parameters(paramLabel = "GROUP") String name) {
-        call.confirm("Delete group '" + name + "'");
-        call.rest().send("DELETE", Route.of("groups", name), null);
+            description = "Delete a group with its progress and dead letters.")
+    void delete(
+            @Parameters(paramLabel = "GROUP") String name,
+            @Option(names = "--dry-run", description = "Show the effects, and change nothing.") boolean isDryRun) {
+        PlannedChange deletion = new PlannedChange(call, "DELETE", Route.of("groups", name), null);
+        if (isDryRun) {
+            deletion.reportDryRun();
+            return;
+        }
+        deletion.run("Delete group '" + name + "'");
         call.done(Json.of("deleted", name), "Deleted group '" + name + "'.");
     }
 
@@ -352,15 +369,13 @@ public record GroupCommand(CliInvocation call) {
                                     "Also delete groups that have settings or unsettled messages, or hold messages back.")
                     boolean isForced,
             @Option(names = "--dry-run", description = "List the groups without deleting them.") boolean isDryRun) {
-        Route route = Route.of("idle-groups", "prune");
         Json request = Json.of("idle", idle).with("prefix", prefix).with("force", isForced);
-        Json preview = call.rest().send("POST", route, request.with("dryRun", true));
-        if (isDryRun || countPruned(preview) == 0) {
-            showPruned(preview, isDryRun ? "Would delete" : "Deleted");
-            return;
+        PlannedChange pruning = new PlannedChange(call, "POST", Route.of("idle-groups", "prune"), request);
+        if (isDryRun) {
+            showPruned(pruning.dryRun(), "Would delete");
+        } else {
+            showPruned(pruning.run("Delete the idle groups"), "Deleted");
         }
-        call.confirm("Delete " + Units.count(countPruned(preview), "idle group"));
-        showPruned(call.rest().send("POST", route, request.with("dryRun", false)), "Deleted");
     }
 
     private static long countPruned(Json result) {
@@ -386,7 +401,9 @@ public record GroupCommand(CliInvocation call) {
     @Command(
             name = "seek",
             aliases = {"reset", "reset-offsets"},
-            description = "Reset a group's offsets, to replay or skip messages.")
+            description = "Move a group, to replay or skip messages.",
+            footer =
+                    "A queue group keeps its dead letters. It also keeps its unsettled messages, unless you give --to latest or --skip-unsettled.")
     void seek(
             @Parameters(paramLabel = "GROUP") String name,
             @Parameters(
@@ -405,29 +422,28 @@ public record GroupCommand(CliInvocation call) {
                             paramLabel = "N",
                             description = "Use only this partition. Default: all partitions.")
                     Integer partition,
-            @Option(names = "--dry-run", description = "Show the new offsets without applying them.")
+            @Option(
+                            names = "--skip-unsettled",
+                            description = "Drop a queue group's unsettled messages before the position.")
+                    boolean skipsUnsettled,
+            @Option(names = "--dry-run", description = "Show the new offsets and the effects, and change nothing.")
                     boolean isDryRun) {
-        // Check that the group exists, because the seek would create a new group for a mistyped name.
-        call.rest().get(Route.of("groups", name));
-        Json seek = to.toJson().with("partition", partition).with("dryRun", isDryRun);
+        Json seek = to.toJson().with("partition", partition).with("skipUnsettled", skipsUnsettled ? true : null);
         if (topic == null && partition == null && to.offset().isEmpty()) {
             seek.with("allTopics", true);
         } else {
             seek.with("topic", call.topicOf(name, topic));
         }
-        if (!isDryRun) {
-            call.confirmTarget("Reset the offsets of group '" + name + "'");
-        }
-        Json moved = call.rest().send("POST", Route.of("groups", name, "seek"), seek);
-        call.list(
-                "partitions",
-                moved.objects("partitions"),
-                "The group reads no topics yet; specify a topic after the group name.",
-                "topic",
-                "partition",
-                "offsetBefore",
-                "offset",
-                "endOffset");
+        PlannedChange change = new PlannedChange(call, "POST", Route.of("groups", name, "seek"), seek);
+        Json moved = isDryRun ? change.dryRun() : change.run("Move group '" + name + "'");
+        call.show(moved, report -> {
+            report.table(moved.objects("partitions"), "topic", "partition", "offsetBefore", "offset", "endOffset");
+            if (moved.objects("partitions").isEmpty()) {
+                call.shell().printStatus("The group reads no topics yet; specify a topic after the group name.");
+            } else if (isDryRun) {
+                change.showDryRun(moved);
+            }
+        });
     }
 
     @Command(name = "purge", description = "Drop all unsettled messages of a queue group. Other groups keep them.")

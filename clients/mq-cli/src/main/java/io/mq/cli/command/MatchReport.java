@@ -4,7 +4,6 @@ import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.PlainText;
-import io.mq.cli.shell.Units;
 import java.util.List;
 
 /**
@@ -14,15 +13,13 @@ import java.util.List;
  */
 record MatchReport(CliInvocation call, String group, String topic, String state, FailureOptions filter) {
 
-    void showDryRun(String verb, long count, Json result) {
+    void showDryRun(PlannedChange change, Json result) {
         call.show(result, report -> {
             // An exact reason needs no table, and older nodes could not provide one.
             if (filter.hasPatternOrSearch()) {
                 report.table(patterns(filter.addTo(reasons())), "count", "cause", "pattern", "example");
-                call.shell().out().flush();
             }
-            call.shell()
-                    .printStatus("Would %s %s. Nothing was changed.".formatted(verb, Units.count(count, "message")));
+            change.showDryRun(result);
         });
     }
 

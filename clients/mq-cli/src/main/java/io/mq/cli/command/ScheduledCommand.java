@@ -170,8 +170,7 @@ public record ScheduledCommand(CliInvocation call) {
             return;
         }
         // Count first only for a prompt, because messages keep falling due during the count.
-        long announced =
-                call.shell().isInteractive() && !call.skipsConfirmation() ? requireMatches(run(dryRun)).matched : 0;
+        long announced = call.asks() ? requireMatches(run(dryRun)).matched : 0;
         call.confirm("Cancel %s of topic '%s' (and any new ones that match)"
                 .formatted(announced > 0 ? count(announced) : "scheduled messages", topic));
         Totals done = requireMatches(run(request));

@@ -6,7 +6,6 @@ import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Units;
 import java.util.List;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,8 +23,7 @@ public record TopicCommand(CliInvocation call) {
                 names = {"--partitions", "-p"},
                 paramLabel = "N",
                 description =
-                        "Number of partitions, which can only be increased. That moves keys, which can reorder their"
-                                + " messages. Default for a new topic: 1.")
+                        "Number of partitions, which can only be increased, and only while that reorders no key. Default for a new topic: 1.")
         private Integer partitions;
 
         @Option(
@@ -233,41 +231,32 @@ public record TopicCommand(CliInvocation call) {
             name = "alter",
             aliases = {"edit", "update"},
             description = "Change settings. Omitted settings keep their values.")
-    void alter(@Parameters(paramLabel = "TOPIC") String name, @Mixin Settings settings) {
+    void alter(
+            @Parameters(paramLabel = "TOPIC") String name,
+            @Mixin Settings settings,
+            @Option(names = "--dry-run", description = "Show the effects, and change nothing.") boolean isDryRun) {
         OptionValues.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --retention 7d");
-        if (addsCompactedPartitions(name, settings)) {
-            call.shell()
-                    .printStatus(
-                            "Adding partitions to a compacted topic moves keys. Their updates and tombstones then no longer remove their old values.");
-            call.confirm("Add partitions to topic '" + name + "'");
+        PlannedChange change = new PlannedChange(call, "PATCH", Route.of("topics", name), settings.toJson());
+        if (isDryRun) {
+            change.reportDryRun();
         } else {
-            call.confirmTarget("Change topic '" + name + "'");
+            call.done(change.run("Change topic '" + name + "'"), "Changed topic '" + name + "'.");
         }
-        call.done(
-                call.rest().send("PATCH", Route.of("topics", name), settings.toJson()),
-                "Changed topic '" + name + "'.");
-    }
-
-    private boolean addsCompactedPartitions(String name, Settings settings) {
-        if (settings.partitions == null) {
-            return false;
-        }
-        Json topic = call.rest().get(Route.of("topics", name));
-        String policy = Objects.requireNonNullElse(
-                settings.cleanupPolicy, topic.object("config").text("cleanupPolicy"));
-        return policy.startsWith("compact")
-                && settings.partitions > topic.objects("partitions").size();
     }
 
     @Command(
             name = "delete",
             aliases = {"rm", "del", "remove"},
-            description = "Delete a topic and all its messages.")
-    void delete(@Parameters(paramLabel = "TOPIC") String name) {
-        Route topic = Route.of("topics", name);
-        call.confirm("Delete topic '%s' with %s"
-                .formatted(name, Units.count(call.rest().get(topic).number("messages"), "message")));
-        call.rest().send("DELETE", topic, null);
+            description = "Delete a topic with its messages and schedules.")
+    void delete(
+            @Parameters(paramLabel = "TOPIC") String name,
+            @Option(names = "--dry-run", description = "Show the effects, and change nothing.") boolean isDryRun) {
+        PlannedChange deletion = new PlannedChange(call, "DELETE", Route.of("topics", name), null);
+        if (isDryRun) {
+            deletion.reportDryRun();
+            return;
+        }
+        deletion.run("Delete topic '" + name + "'");
         call.done(Json.of("deleted", name), "Deleted topic '" + name + "'.");
     }
 
@@ -315,22 +304,23 @@ public record TopicCommand(CliInvocation call) {
     void acceptGaps(
             @Parameters(paramLabel = "TOPIC") String name,
             @Option(names = "--dry-run", description = "List the gaps without accepting them.") boolean isDryRun) {
-        Route route = Route.of("topics", name, "accept-gaps");
-        Json preview = call.rest().send("POST", route, Json.of("dryRun", true));
+        PlannedChange change = new PlannedChange(call, "POST", Route.of("topics", name, "accept-gaps"), Json.empty());
+        Json preview = change.dryRun();
         if (preview.objects("gaps").isEmpty()) {
             call.done(preview, "Topic '" + name + "' has no gaps to accept.");
             return;
         }
-        String what = "%s in topic '%s' (keys may be missing, and older or deleted values may reappear)"
-                .formatted(Units.count(preview.objects("gaps").size(), "gap"), name);
-        if (!isDryRun) {
-            call.confirm("Accept " + what);
-        }
-        Json result = isDryRun ? preview : call.rest().send("POST", route, Json.empty());
+        Json result = isDryRun ? preview : change.confirm(preview, "Accept the gaps of topic '" + name + "'");
         call.show(result, report -> {
             report.table(result.objects("gaps"), "partition", "startOffset", "endOffset");
             call.shell().out().flush();
-            call.shell().printStatus((isDryRun ? "Would accept " : "Accepted ") + what + ".");
+            if (isDryRun) {
+                change.showDryRun(preview);
+            } else {
+                call.shell()
+                        .printStatus("Accepted %s in topic '%s'."
+                                .formatted(Units.count(result.objects("gaps").size(), "gap"), name));
+            }
         });
     }
 
@@ -339,8 +329,18 @@ public record TopicCommand(CliInvocation call) {
             description = "Permanently delete an encrypted topic and switch to a spare master key. Lists the"
                     + " keys that you must destroy to make the topic unreadable in copies of the data"
                     + " directory.")
-    void shred(@Parameters(paramLabel = "TOPIC") String name) {
-        call.confirm("Shred topic '" + name + "'");
-        call.relay("POST", Route.of("topics", name, "shred"), null);
+    void shred(
+            @Parameters(paramLabel = "TOPIC") String name,
+            @Option(names = "--dry-run", description = "Show the effects, and change nothing.") boolean isDryRun) {
+        PlannedChange shredding = new PlannedChange(call, "POST", Route.of("topics", name, "shred"), null);
+        if (isDryRun) {
+            shredding.reportDryRun();
+            return;
+        }
+        call.shell()
+                .out()
+                .text(shredding.run(
+                        "Shred topic '" + name + "'",
+                        (route, body) -> call.rest().verbatim("POST", route, body, call.isJson())));
     }
 }

@@ -7,6 +7,7 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,9 @@ public record Shell(
         Path directory,
         String terminals,
         StopRequest stop) {
+
+    /** The longest line that a Linux terminal passes on. */
+    private static final int ANSWER_CHARS_MAX = 4096;
 
     /**
      * Returns the environment of this process. Input and output are channels, because closing a channel wakes a thread
@@ -95,8 +99,18 @@ public record Shell(
 
     public boolean confirm(String question) {
         errors.print(PlainText.line(question) + " [y/N] ");
-        byte[] answer = new Lines(in, "the answer", stop).next();
-        return answer != null && new String(answer, UTF_8).strip().matches("(?i)y|yes");
+        // Read byte by byte, so that the answer to a later question stays in the input.
+        ByteBuffer next = ByteBuffer.allocate(1);
+        StringBuilder answer = new StringBuilder();
+        try {
+            while (answer.length() < ANSWER_CHARS_MAX && in.read(next.clear()) > 0 && next.get(0) != '\n') {
+                answer.append((char) next.get(0));
+            }
+        } catch (IOException e) {
+            throw ExitException.failed("the answer cannot be read", e);
+        }
+        stop.check();
+        return answer.toString().strip().matches("(?i)y|yes");
     }
 
     /** Prompts for a secret without echoing it. Returns empty if there is no console. */
