@@ -97,9 +97,21 @@ public final class Message {
     public Message withHeader(Header header) {
         Objects.requireNonNull(header.name(), "name");
         Objects.requireNonNull(header.value(), "value");
+        if (header.name().equals(Record.EXPIRES_HEADER)) {
+            requireMatch(header, "0|[1-9][0-9]{12,14}", "milliseconds since 1970");
+        } else if (header.name().equals(Record.TTL_HEADER)) {
+            requireMatch(header, "0|[1-9][0-9]{0,14}", "milliseconds");
+        }
         List<Header> headers = new ArrayList<>(record.headers());
         headers.add(header);
         return new Message(record.withHeaders(List.copyOf(headers)), partition, deduplicationId);
+    }
+
+    /** The broker does not look into batches, and would ignore such a header. */
+    private static void requireMatch(Header header, String pattern, String unit) {
+        Arguments.require(
+                header.value().matches(pattern),
+                "header " + header.name() + " is '" + header.value() + "', expected " + unit);
     }
 
     /**

@@ -100,6 +100,9 @@ class TimedMessagesTest extends WithRealBroker {
         eventually(() -> assertThat(settled).containsExactly("long DONE"));
         assertThat(explain(0).state()).isEqualTo(DeliveryState.EXPIRED);
         assertThatThrownBy(() -> Message.of("a").withTtl(Duration.ZERO)).hasMessageContaining("1 ms or more");
+        assertThatThrownBy(() -> Message.of("a").withHeader("mq.ttl", "1h")).hasMessageContaining("milliseconds");
+        assertThatThrownBy(() -> Message.of("a").withHeader("mq.expires", "1900000000"))
+                .hasMessageContaining("since 1970");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.mq.batch.Record.Header;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.metrics.BrokerListener;
+import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -492,6 +493,15 @@ class SelectionTest extends QueueFixture {
 
         assertThat(puller.pull(1)).isEmpty();
         assertThat(statistics().count(DeliveryState.READY)).isPositive();
+    }
+
+    @Test
+    void expiryHeaderInAnotherUnitIsRefusedOutsideABatch() {
+        PublishRequest request = new PublishRequest(
+                TOPIC, OptionalInt.empty(), with("seconds", "mq.expires", 1_900_000_000), false, Optional.empty());
+
+        assertThatThrownBy(() -> fixture.broker().publisher().publish(request).join())
+                .hasMessageContaining("mq.expires in milliseconds since 1970");
     }
 
     @Test

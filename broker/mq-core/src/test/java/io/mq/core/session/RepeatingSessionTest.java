@@ -444,10 +444,10 @@ class RepeatingSessionTest extends SessionFixture {
                 new Timing("", "UTC", Duration.ofDays(1)))) {
             assertRefused(Reason.INVALID_FIELD, () -> declare(admin, "s", timing, TICK));
         }
-        for (String header : List.of("mq.expires", "mq.schedule.due")) {
+        for (String header : List.of("mq.expires", "mq.schedule.due", "mq.ttl")) {
             assertRefused(
                     Reason.INVALID_FIELD,
-                    () -> declare(admin, "s", MINUTELY, TICK.withHeaders(List.of(new Header(header, "1")))));
+                    () -> declare(admin, "s", MINUTELY, TICK.withHeaders(List.of(new Header(header, "1h")))));
         }
         assertRefused(
                 Reason.MESSAGE_TOO_LARGE, () -> declare(admin, "s", MINUTELY, Records.record("x".repeat(70_000))));

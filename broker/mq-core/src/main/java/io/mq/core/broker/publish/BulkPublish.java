@@ -8,6 +8,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.Topic;
 import io.mq.core.state.topic.Catalog;
 import java.nio.ByteBuffer;
@@ -114,6 +115,7 @@ public final class BulkPublish {
             throw tooLarge("a request may have at most %d messages".formatted(MESSAGES_MAX), MESSAGES_MAX);
         }
         publisher.requireWithinLimits(topic, record);
+        Expiry.requireValid(record.headers());
         Optional<ByteBuffer> key = record.key();
         Part part = parts.computeIfAbsent(new PartKey(partition(wanted, key, partitions), dueAt), this::newPart);
         BatchBuilder batch = part.batch();

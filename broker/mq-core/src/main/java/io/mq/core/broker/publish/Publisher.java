@@ -13,6 +13,7 @@ import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
@@ -72,6 +73,7 @@ public final class Publisher {
             return topics.createDeadLetterTopic(topic).thenCompose(dlq -> append(dlq, OptionalInt.of(0), request));
         }
         requireWithinLimits(topic, request.record());
+        Expiry.requireValid(request.record().headers());
         return append(topic, request.partition(), request);
     }
 

@@ -14,6 +14,7 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.Schedule;
 import io.mq.core.message.ScheduleKey;
 import io.mq.core.message.Topic;
@@ -67,6 +68,7 @@ public final class Templates {
                 throw Bounds.invalid("headers", "must not have mq.schedule or mq.schedule.*, which the broker sets");
             }
         }
+        Expiry.requireValid(message.headers());
         return message.withHeaders(message.headers().stream()
                 .sorted(Comparator.comparing(Header::name))
                 .toList());

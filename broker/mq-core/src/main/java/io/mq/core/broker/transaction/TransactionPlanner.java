@@ -22,6 +22,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
 import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
@@ -166,6 +167,7 @@ public final class TransactionPlanner {
         Map<PartitionId, List<Record>> records = new HashMap<>();
         for (Record record : publish.records()) {
             publisher.requireWithinLimits(topic, record);
+            Expiry.requireValid(record.headers());
             boolean isByKey = publish.partition().isEmpty() && record.key().isPresent();
             PartitionId target = isByKey
                     ? topic.partition(partitioner.choose(topic, record.key(), publish.deduplicationId()))
