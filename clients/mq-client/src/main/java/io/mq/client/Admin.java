@@ -20,6 +20,7 @@ import io.mq.proto.FetchOffsetsRequest;
 import io.mq.proto.ListConsumerGroupsRequest;
 import io.mq.proto.ListTopicsRequest;
 import io.mq.proto.PauseConsumerGroupRequest;
+import io.mq.proto.PlanRequest;
 import io.mq.proto.PruneConsumerGroupsRequest;
 import io.mq.proto.PurgeConsumerGroupRequest;
 import io.mq.proto.PurgeTopicRequest;
@@ -99,18 +100,36 @@ public final class Admin {
     /**
      * Adds partitions to a topic or changes its settings. Settings that are empty keep their current values.
      *
-     * <p>Adding partitions moves keys, so a key's new messages can overtake its unprocessed ones. In a compacted topic,
-     * a moved key's updates and tombstones no longer remove its old value.
+     * <p>Adding partitions moves keys, so it fails with {@code KEYS_WOULD_MOVE} while that would break their order or
+     * their tombstones.
      *
      * @param partitions the new number of partitions, which cannot be lower than the current number; empty for no
      *     change
      */
     public CompletableFuture<TopicInfo> alterTopic(String name, OptionalInt partitions, TopicSettings settings) {
-        AlterTopicRequest request = AlterTopicRequest.newBuilder()
+        return alterTopic(alterTopicRequest(name, partitions, settings));
+    }
+
+    /** Returns the plan of {@link #alterTopic(String, OptionalInt, TopicSettings)}. */
+    public CompletableFuture<Plan<TopicInfo>> planAlterTopic(
+            String name, OptionalInt partitions, TopicSettings settings) {
+        AlterTopicRequest request = alterTopicRequest(name, partitions, settings);
+        return Plan.of(
+                connection,
+                plan -> PlanRequest.newBuilder()
+                        .setAlterTopic(request.toBuilder().setPlan(plan)),
+                plan -> alterTopic(request.toBuilder().setPlan(plan).build()));
+    }
+
+    private static AlterTopicRequest alterTopicRequest(String name, OptionalInt partitions, TopicSettings settings) {
+        return AlterTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitions(partitions.orElse(0))
                 .setConfig(settings.toProto())
                 .build();
+    }
+
+    private CompletableFuture<TopicInfo> alterTopic(AlterTopicRequest request) {
         return Unary.call(connection, MessageQueueServiceGrpc.getAlterTopicMethod(), request)
                 .thenApply(AlterTopicResponse::getTopic)
                 .thenApply(TopicInfo::of);
@@ -118,8 +137,24 @@ public final class Admin {
 
     /** Deletes a topic, its messages, and all offsets that groups have committed for it. */
     public CompletableFuture<Void> deleteTopic(String name) {
-        DeleteTopicRequest request =
-                DeleteTopicRequest.newBuilder().setName(name).build();
+        return deleteTopic(deleteTopicRequest(name));
+    }
+
+    /** Returns the plan of {@link #deleteTopic(String)}. */
+    public CompletableFuture<Plan<Void>> planDeleteTopic(String name) {
+        DeleteTopicRequest request = deleteTopicRequest(name);
+        return Plan.of(
+                connection,
+                plan -> PlanRequest.newBuilder()
+                        .setDeleteTopic(request.toBuilder().setPlan(plan)),
+                plan -> deleteTopic(request.toBuilder().setPlan(plan).build()));
+    }
+
+    private static DeleteTopicRequest deleteTopicRequest(String name) {
+        return DeleteTopicRequest.newBuilder().setName(name).build();
+    }
+
+    private CompletableFuture<Void> deleteTopic(DeleteTopicRequest request) {
         return Unary.call(connection, MessageQueueServiceGrpc.getDeleteTopicMethod(), request)
                 .thenApply(response -> null);
     }
@@ -317,6 +352,21 @@ public final class Admin {
     /** Like {@link #seek(String, String, OptionalInt, StartFrom, boolean)}, with further options. */
     public CompletableFuture<List<Sought>> seek(
             String topic, String group, OptionalInt partition, StartFrom to, Set<SeekOption> options) {
+        return seek(seekRequest(topic, group, partition, to, options));
+    }
+
+    /** Returns the plan of {@link #seek(String, String, OptionalInt, StartFrom, Set)}. */
+    public CompletableFuture<Plan<List<Sought>>> planSeek(
+            String topic, String group, OptionalInt partition, StartFrom to, Set<SeekOption> options) {
+        SeekRequest request = seekRequest(topic, group, partition, to, options);
+        return Plan.of(
+                connection,
+                plan -> PlanRequest.newBuilder().setSeek(request.toBuilder().setPlan(plan)),
+                plan -> seek(request.toBuilder().setPlan(plan).build()));
+    }
+
+    private static SeekRequest seekRequest(
+            String topic, String group, OptionalInt partition, StartFrom to, Set<SeekOption> options) {
         SeekRequest.Builder request = SeekRequest.newBuilder()
                 .setTopic(topic)
                 .setConsumerGroup(group)
@@ -325,7 +375,11 @@ public final class Admin {
                 .setSkipUnsettled(options.contains(SeekOption.SKIP_UNSETTLED))
                 .setCreate(options.contains(SeekOption.CREATE));
         partition.ifPresent(request::setPartition);
-        return Unary.call(connection, MessageQueueServiceGrpc.getSeekMethod(), request.build())
+        return request.build();
+    }
+
+    private CompletableFuture<List<Sought>> seek(SeekRequest request) {
+        return Unary.call(connection, MessageQueueServiceGrpc.getSeekMethod(), request)
                 .thenApply(response ->
                         response.getPartitionsList().stream().map(Sought::of).toList());
     }
@@ -349,8 +403,24 @@ public final class Admin {
 
     /** Deletes a group and its committed offsets. Fails with {@code GROUP_HAS_MEMBERS} if the group has members. */
     public CompletableFuture<Void> deleteGroup(String group) {
-        DeleteConsumerGroupRequest request =
-                DeleteConsumerGroupRequest.newBuilder().setConsumerGroup(group).build();
+        return deleteGroup(deleteGroupRequest(group));
+    }
+
+    /** Returns the plan of {@link #deleteGroup(String)}. */
+    public CompletableFuture<Plan<Void>> planDeleteGroup(String group) {
+        DeleteConsumerGroupRequest request = deleteGroupRequest(group);
+        return Plan.of(
+                connection,
+                plan -> PlanRequest.newBuilder()
+                        .setDeleteConsumerGroup(request.toBuilder().setPlan(plan)),
+                plan -> deleteGroup(request.toBuilder().setPlan(plan).build()));
+    }
+
+    private static DeleteConsumerGroupRequest deleteGroupRequest(String group) {
+        return DeleteConsumerGroupRequest.newBuilder().setConsumerGroup(group).build();
+    }
+
+    private CompletableFuture<Void> deleteGroup(DeleteConsumerGroupRequest request) {
         return Unary.call(connection, MessageQueueServiceGrpc.getDeleteConsumerGroupMethod(), request)
                 .thenApply(response -> null);
     }
@@ -360,12 +430,29 @@ public final class Admin {
      * that fails may have deleted some of them.
      */
     public CompletableFuture<List<IdleGroup>> pruneGroups(PruneOptions options) {
-        PruneConsumerGroupsRequest request = PruneConsumerGroupsRequest.newBuilder()
+        return pruneGroups(pruneGroupsRequest(options));
+    }
+
+    /** Returns the plan of {@link #pruneGroups(PruneOptions)}. */
+    public CompletableFuture<Plan<List<IdleGroup>>> planPruneGroups(PruneOptions options) {
+        PruneConsumerGroupsRequest request = pruneGroupsRequest(options);
+        return Plan.of(
+                connection,
+                plan -> PlanRequest.newBuilder()
+                        .setPruneConsumerGroups(request.toBuilder().setPlan(plan)),
+                plan -> pruneGroups(request.toBuilder().setPlan(plan).build()));
+    }
+
+    private static PruneConsumerGroupsRequest pruneGroupsRequest(PruneOptions options) {
+        return PruneConsumerGroupsRequest.newBuilder()
                 .setIdle(Times.toProto(options.idle()))
                 .setPrefix(options.prefix())
                 .setForce(options.force())
                 .setDryRun(options.dryRun())
                 .build();
+    }
+
+    private CompletableFuture<List<IdleGroup>> pruneGroups(PruneConsumerGroupsRequest request) {
         return Unary.call(connection, MessageQueueServiceGrpc.getPruneConsumerGroupsMethod(), request)
                 .thenApply(response ->
                         response.getGroupsList().stream().map(IdleGroup::of).toList());

@@ -9,6 +9,7 @@ import io.mq.proto.ChangedMessages;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ExplainDeliveryRequest;
 import io.mq.proto.ListQueuedMessagesRequest;
+import io.mq.proto.PlanRequest;
 import io.mq.proto.QueuedMessages;
 import io.mq.proto.RedriveRequest;
 import io.mq.proto.RedriveRequest.Action;
@@ -192,13 +193,22 @@ public final class QueueAdmin {
     }
 
     /**
-     * Starts a redrive: a background job that redelivers all currently dead or parked messages to the group. If an
-     * unfinished redrive exists, the messages are added to it.
+     * Starts a redrive: a background job that redelivers all currently dead or parked messages to the group. It
+     * neither resumes nor speeds up an unfinished redrive.
      *
      * @param perSecond the rate in messages per second, for all partitions together; 0 for the default of 1,000
      */
     public CompletableFuture<RedriveProgress> redriveAll(int perSecond) {
         return send(job(Action.START).setPerSecond(perSecond));
+    }
+
+    /** Returns the plan of {@link #redriveAll}, whose confirmation spares the messages that fail in the meantime. */
+    public CompletableFuture<Plan<RedriveProgress>> planRedriveAll(int perSecond) {
+        RedriveRequest request = job(Action.START).setPerSecond(perSecond).build();
+        return Plan.of(
+                connection,
+                plan -> PlanRequest.newBuilder().setRedrive(request),
+                plan -> send(request.toBuilder().setPlan(plan)));
     }
 
     /**
