@@ -4,6 +4,7 @@ import io.mq.core.search.Findings;
 import io.mq.core.search.SchedulePage;
 import io.mq.core.search.ScheduledMessage;
 import io.mq.core.session.ScheduleSession.Cancelled;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,9 +120,14 @@ public final class ScheduleJson {
             String cursor,
 
             @Schema(description = "Present if the filter may not mean what was intended")
-            String warning) {
+            String warning,
 
-        public static CancelledMessages of(Cancelled cancelled, Optional<String> warning) {
+            @Schema(
+                    format = "date-time",
+                    description = "After a dry run, the value of until that spares the messages published since")
+            String until) {
+
+        public static CancelledMessages of(Cancelled cancelled, Optional<String> warning, Optional<Instant> until) {
             SchedulePage<?> page = cancelled.page();
             return new CancelledMessages(
                     page.matches().size(),
@@ -130,7 +136,8 @@ public final class ScheduleJson {
                     page.remaining(),
                     page.unreadable(),
                     page.cursor().orElse(null),
-                    warning.orElse(null));
+                    warning.orElse(null),
+                    until.map(Instant::toString).orElse(null));
         }
     }
 }

@@ -21,7 +21,9 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Lists and cancels a topic's scheduled messages. */
@@ -66,9 +68,12 @@ public class ScheduleResource {
             @QueryParam("dryRun") @DefaultValue("false") Boolean isDryRun,
             @BeanParam ScheduleParameters parameters) {
         parameters.requireValues();
+        ScheduleQuery query = parameters.toQuery(topic);
+        Optional<Instant> until =
+                Optional.of(session.schedule().coveredUntil(query)).filter(any -> isDryRun);
         return responder.of(
-                session.schedule().cancelMatching(parameters.toQuery(topic), isAll, isDryRun),
-                cancelled -> CancelledMessages.of(cancelled, parameters.warning()));
+                session.schedule().cancelMatching(query, isAll, isDryRun),
+                cancelled -> CancelledMessages.of(cancelled, parameters.warning(), until));
     }
 
     @DELETE

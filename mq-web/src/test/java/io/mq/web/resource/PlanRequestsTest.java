@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class PlanRequestsTest extends RequestsThroughFollower {
@@ -86,6 +87,20 @@ class PlanRequestsTest extends RequestsThroughFollower {
         assertThat(post("skip", skip.formatted("'plan': '" + planOf(refusal) + "'")))
                 .isEqualTo("{'changed':2}");
         call(400, "POST " + queue + "/skip", "{'id': 'any', 'dryRun': true}");
+    }
+
+    @Test
+    void cancellationSparesWhatWasScheduledAfterItsDryRun() {
+        String schedule = "{'payload': '', 'delay': '1h'}";
+        String cancel = "POST " + topic + "/scheduled/cancel?all=true&";
+        call(201, "POST " + topic + "/messages", schedule);
+        Instant until = Instant.parse(
+                all("until", call(200, cancel + "dryRun=true", "")).get(0));
+        await().atMost(Duration.ofMinutes(1)).until(() -> System.currentTimeMillis() > until.toEpochMilli());
+        call(201, "POST " + topic + "/messages", schedule);
+
+        assertThat(call(200, cancel + "until=" + until, "")).contains("'cancelled':1");
+        assertThat(get(topic)).contains("'scheduled':1");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.mq.core.message.Place;
 import io.mq.core.search.SchedulePage;
 import io.mq.core.search.ScheduleQuery;
 import io.mq.core.search.ScheduledMessage;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -42,6 +43,12 @@ public final class ScheduleSession {
     public CompletableFuture<Void> cancel(String topic, String scheduleId) {
         authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic, "cancel scheduled messages");
         return broker.publisher().cancel(topic, scheduleId);
+    }
+
+    /** Returns the latest append time that a query covers now. */
+    public Instant coveredUntil(ScheduleQuery query) {
+        Instant now = session.now();
+        return query.until().filter(now::isAfter).orElse(now);
     }
 
     /**

@@ -49,6 +49,7 @@ import io.mq.core.session.auth.Identity;
 import io.mq.core.session.quota.Account;
 import io.mq.core.state.log.LogGap;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -125,6 +126,10 @@ public final class Session {
     /** Returns an empty string for an anonymous caller. */
     public String userName() {
         return account == null ? "" : account.user();
+    }
+
+    Instant now() {
+        return sessions.clock().instant();
     }
 
     AuditTrail trail() {
