@@ -8,6 +8,8 @@ import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.producer.BufferBudget;
 import io.mq.client.internal.producer.BuilderPool;
 import io.mq.client.internal.producer.KeylessPartitioner;
+import io.mq.client.internal.producer.PartitionQueue.Choice;
+import io.mq.client.internal.producer.PartitionQueue.Next;
 import io.mq.client.internal.producer.PartitionSender;
 import io.mq.client.internal.producer.PublishFuture;
 import io.mq.client.internal.producer.ScheduledSends;
@@ -32,7 +34,8 @@ import java.util.concurrent.TimeoutException;
  * Producers are cheap: each needs one stream per shard and no thread of its own.
  *
  * <p><b>Order.</b> By default, the producer is idempotent. Each message is then stored once, and the messages of a
- * partition are stored in the order in which they were sent, even across reconnects and retries.
+ * partition are stored in the order in which they were sent, even across reconnects and retries. If the topic gains
+ * partitions, the messages that are not stored yet go to their keys' new partitions.
  *
  * <p><b>Batching.</b> A message is sent immediately if its partition has no batch in flight. Otherwise it is added to
  * the next batch, which is sent when it is full or the earlier batches have completed. Under light load, an
@@ -169,7 +172,8 @@ public final class Producer implements AutoCloseable {
 
     private void append(Message message, Record record, int overheadBytes, SendCallback callback) {
         int size = BatchBuilder.sizeOf(record);
-        PartitionSender sender = senderFor(message, size);
+        PartitionSender[] senders = pipelines.senders();
+        PartitionSender sender = senderFor(message, size, senders);
         int sizeMax = recordBytesMax();
         if (size > sizeMax) {
             throw Errors.tooLarge(size, sizeMax);
@@ -180,14 +184,22 @@ public final class Producer implements AutoCloseable {
         if (id == null && record.key().isEmpty()) {
             pipelines.assignedKeyless(sender, cost);
         }
-        boolean wake;
+        Next next;
         try {
-            wake = sender.queue().append(record, id, size, pipelines.batchBytesMax(), cost, callback);
+            while (true) {
+                Choice choice = new Choice(senders.length, message.partition().isPresent());
+                next = sender.queue().append(record, id, choice, size, pipelines.batchBytesMax(), cost, callback);
+                if (next != Next.CHOOSE_AGAIN) {
+                    break;
+                }
+                senders = pipelines.sendersAfterRerouting();
+                sender = senderFor(message, size, senders);
+            }
         } catch (RuntimeException | Error e) {
             budget.release(cost);
             throw e;
         }
-        if (wake) {
+        if (next == Next.WAKE_LOOP) {
             pipelines.wake(sender);
         }
     }
@@ -242,8 +254,7 @@ public final class Producer implements AutoCloseable {
         return scheduled.cancel(scheduleId);
     }
 
-    private PartitionSender senderFor(Message message, int size) {
-        PartitionSender[] senders = pipelines.senders();
+    private PartitionSender senderFor(Message message, int size, PartitionSender[] senders) {
         int partition = message.partition().orElseGet(() -> choose(message, size, senders.length));
         if (partition >= senders.length) {
             throw Errors.noPartition(config.topic(), partition, senders.length);
@@ -274,7 +285,7 @@ public final class Producer implements AutoCloseable {
         }
     }
 
-    /** Returns the number of partitions that the topic had when the producer last opened a stream. */
+    /** Returns the number of the topic's partitions. An idle producer learns of added ones within a few seconds. */
     public int partitions() {
         return pipelines.senders().length;
     }

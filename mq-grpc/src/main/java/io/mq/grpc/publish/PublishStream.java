@@ -7,6 +7,7 @@ import io.mq.core.broker.publish.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
+import io.mq.core.message.Topic;
 import io.mq.core.session.Session;
 import io.mq.grpc.publish.PublishMarshallers.Frame;
 import io.mq.grpc.publish.PublishMarshallers.Init;
@@ -19,10 +20,13 @@ import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Handles a PublishStream call. The client sends frames, each with one batch. This class submits each frame to the
@@ -47,7 +51,11 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
 
     private static final int SMALL_FRAME_BYTES = 4 << 10;
 
+    /** How often an idle stream checks for added partitions. Its client may be publishing with other calls. */
+    private static final long PARTITIONS_CHECK_MILLIS = 1000;
+
     private final Session session;
+    private final Function<String, Optional<Topic>> topics;
     private final ServerCallStreamObserver<PublishStreamResponse> call;
     private final Executor loop;
     private final ScheduledExecutorService timer;
@@ -59,6 +67,12 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
 
     /** The topic to publish to. Null until the {@code init} request has succeeded. */
     private String topic;
+
+    /** The partition count that the client knows from {@code ready}. */
+    private int partitions;
+
+    /** Null until the {@code init} request has succeeded. */
+    private Future<?> partitionsCheck;
 
     private boolean isInitialised;
     private boolean hasProducer;
@@ -95,6 +109,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     /** @param loop the call's event loop, on which this constructor must run */
     public PublishStream(
             Session session,
+            Function<String, Optional<Topic>> topics,
             ServerCallStreamObserver<PublishStreamResponse> call,
             Executor loop,
             ScheduledExecutorService timer,
@@ -102,6 +117,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
             InFlightFrameLimit frameLimit,
             Runnable onEnded) {
         this.session = session.longLived(this::endLater);
+        this.topics = topics;
         this.call = call;
         this.loop = loop;
         this.timer = timer;
@@ -142,7 +158,9 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
                 open(init.init());
             } else if (request instanceof Frame frame) {
                 requireOpen();
-                publish(frame.frame());
+                if (!endIfOutdated()) {
+                    publish(frame.frame());
+                }
             }
         } catch (BrokerException e) {
             fail(e);
@@ -169,8 +187,27 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
             return;
         }
         topic = name;
+        partitions = start.topic().partitions();
+        partitionsCheck = timer.scheduleWithFixedDelay(
+                () -> loop.execute(this::endIfOutdated),
+                PARTITIONS_CHECK_MILLIS,
+                PARTITIONS_CHECK_MILLIS,
+                TimeUnit.MILLISECONDS);
         call.onNext(PublishStreamMessages.ready(start, session.batchBytesMax()));
         requestNext();
+    }
+
+    /** Makes the client reconnect if the topic has gained partitions, because its keys now belong to other ones. */
+    private boolean endIfOutdated() {
+        int current = topics.apply(topic).map(Topic::partitions).orElse(partitions);
+        if (current > partitions && endReason == null) {
+            endReason = BrokerException.of(
+                    Reason.NOT_LEADER,
+                    "topic '%s' now has %d partitions; open a new stream, and send the frames without a result again"
+                            .formatted(topic, current));
+            endIfDue();
+        }
+        return current > partitions;
     }
 
     private void requireOpen() {
@@ -306,6 +343,9 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     private void ended() {
         if (!hasEnded) {
             hasEnded = true;
+            if (partitionsCheck != null) {
+                partitionsCheck.cancel(false);
+            }
             session.close();
             onEnded.run();
         }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,7 @@ final class DeduplicatedSends {
     private final Connection connection;
     private final BuilderPool builders;
     private final DeliveryReports reports;
+    private final BooleanSupplier hasOneShard;
     private final Consumer<PartitionSender> onIdle;
 
     /**
@@ -50,11 +52,13 @@ final class DeduplicatedSends {
             Connection connection,
             BuilderPool builders,
             DeliveryReports reports,
+            BooleanSupplier hasOneShard,
             Consumer<PartitionSender> onIdle) {
         this.config = config;
         this.connection = connection;
         this.builders = builders;
         this.reports = reports;
+        this.hasOneShard = hasOneShard;
         this.onIdle = onIdle;
     }
 
@@ -130,12 +134,22 @@ final class DeduplicatedSends {
                     }));
         }
 
+        /**
+         * Leaves a key's partition to the server, whose partition count is current. With several shards, that could
+         * cost a two-phase commit, so the producer relies on its stream to report added partitions.
+         */
+        private OptionalInt partitionOf(Record record, int index) {
+            return record.key().isPresent() && !batch.isPinned(index) && hasOneShard.getAsBoolean()
+                    ? OptionalInt.empty()
+                    : OptionalInt.of(sender.partition());
+        }
+
         private CompletableFuture<List<Published>> publish() {
             Record record = RecordCodec.decode(batch.records().records().get(0));
             PublishRequest request = ScheduledSends.request(
                     config,
                     record,
-                    OptionalInt.of(sender.partition()),
+                    partitionOf(record, 0),
                     PublishRequest.newBuilder().setDeduplicationId(batch.idAt(0).text()));
             return Unary.callOnLoop(connection, MessageQueueServiceGrpc.getPublishMethod(), request)
                     .thenApply(response -> {
@@ -152,11 +166,13 @@ final class DeduplicatedSends {
             TransactRequest.Builder request = TransactRequest.newBuilder();
             List<ByteBuffer> records = batch.records().records();
             for (int i = 0; i < records.size(); i++) {
-                request.addPublishes(TransactionPublish.newBuilder()
+                Record record = RecordCodec.decode(records.get(i));
+                TransactionPublish.Builder publish = TransactionPublish.newBuilder()
                         .setTopic(config.topic())
-                        .setPartition(sender.partition())
                         .setDeduplicationId(batch.idAt(i).text())
-                        .addMessages(RecordProtos.toProto(RecordCodec.decode(records.get(i)))));
+                        .addMessages(RecordProtos.toProto(record));
+                partitionOf(record, i).ifPresent(publish::setPartition);
+                request.addPublishes(publish);
             }
             return Unary.callOnLoop(connection, MessageQueueServiceGrpc.getTransactMethod(), request.build())
                     .thenApply(response -> response.getPublishedList().stream()

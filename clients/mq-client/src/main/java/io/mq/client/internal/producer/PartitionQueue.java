@@ -18,6 +18,22 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 public final class PartitionQueue {
 
+    /** What the caller of {@link #append} has to do next. */
+    public enum Next {
+        NOTHING,
+        WAKE_LOOP,
+        /** The message was not appended, because the topic has gained partitions since its partition was chosen. */
+        CHOOSE_AGAIN
+    }
+
+    /**
+     * How a message's partition was chosen.
+     *
+     * @param partitions the partition count at that time
+     * @param isPinned whether the application has named the partition
+     */
+    public record Choice(int partitions, boolean isPinned) {}
+
     private final BuilderPool builders;
 
     private final Object lock = new Object();
@@ -40,6 +56,9 @@ public final class PartitionQueue {
     /** The reason why the queue was closed, or null while it is open. Guarded by {@code lock}. */
     private MqException closed;
 
+    /** Choices among fewer partitions are outdated. Guarded by {@code lock}. */
+    private int partitionsMin;
+
     PartitionQueue(BuilderPool builders) {
         this.builders = builders;
     }
@@ -50,16 +69,24 @@ public final class PartitionQueue {
      * @param id null if the message has none
      * @param size the number of bytes that the message adds to a batch
      * @param bytesMax the maximum batch size. A larger message gets a batch of its own.
-     * @return whether the caller must wake the event loop
      * @throws MqException if the queue is closed
      */
-    public boolean append(
-            Record record, DeduplicationId id, int size, int bytesMax, long budget, SendCallback callback) {
+    public Next append(
+            Record record,
+            DeduplicationId id,
+            Choice choice,
+            int size,
+            int bytesMax,
+            long budget,
+            SendCallback callback) {
         PendingBatch filled = null;
         boolean wake;
         synchronized (lock) {
             if (closed != null) {
                 throw closed;
+            }
+            if (choice.partitions < partitionsMin) {
+                return Next.CHOOSE_AGAIN;
             }
             if (open != null && (open.uncompressedBytes() + (long) size > bytesMax || !open.accepts(id))) {
                 filled = open;
@@ -69,15 +96,15 @@ public final class PartitionQueue {
             if (open == null) {
                 open = new PendingBatch(builders.take(), System.nanoTime());
             }
-            open.add(record, id, callback, budget);
+            open.add(record, id, choice.isPinned, callback, budget);
             wake = idle;
             idle = false;
         }
         if (filled == null) {
-            return wake;
+            return wake ? Next.WAKE_LOOP : Next.NOTHING;
         }
         filled.build(builders);
-        return true;
+        return Next.WAKE_LOOP;
     }
 
     /**
@@ -157,6 +184,14 @@ public final class PartitionQueue {
             full.clear();
             open = null;
             return all;
+        }
+    }
+
+    /** Like {@link #drain}, and from now on refuses choices among fewer partitions. */
+    List<PendingBatch> drainFor(int partitions) {
+        synchronized (lock) {
+            partitionsMin = partitions;
+            return drain();
         }
     }
 }

@@ -250,6 +250,29 @@ public final class PartitionSender {
         storedSequence = serverNext;
     }
 
+    /** Returns whether a batch that waits to be resent may be stored, which ties it to this partition. */
+    boolean hasUncertainResend() {
+        return resend.stream().anyMatch(batch -> batch.uncertain);
+    }
+
+    /** Returns whether none of the batches can be stored unless it is sent again. */
+    boolean isAtRest() {
+        return inFlight.isEmpty() && withIds.isEmpty() && !hasUncertainResend();
+    }
+
+    /** Removes and returns the batches of a sender that is {@linkplain #isAtRest at rest}, in order. */
+    List<PendingBatch> drainFor(int partitions) {
+        List<PendingBatch> all = new ArrayList<>(resend);
+        all.addAll(queue.drainFor(partitions));
+        resend.clear();
+        return all;
+    }
+
+    /** Takes a batch that has no sequence number. It precedes the messages that are appended from now on. */
+    void adopt(PendingBatch batch) {
+        resend.add(batch);
+    }
+
     /** Pauses or resumes sending. */
     void setPausing(boolean isPaused) {
         pausing = isPaused;

@@ -1,6 +1,7 @@
 package io.mq.client.internal.producer;
 
 import io.mq.batch.BatchBuilder;
+import io.mq.batch.Partitioner;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
@@ -9,9 +10,14 @@ import io.mq.client.internal.support.DeduplicationId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToIntBiFunction;
 
 /**
  * A batch of messages for one partition, with their callbacks. It exists from the first message's send until the batch
@@ -31,7 +37,7 @@ final class PendingBatch {
     @FunctionalInterface
     interface Outcome {
 
-        /** An outcome that calls no callback. Used for a batch that has no result yet or was split in two. */
+        /** An outcome that calls no callback. Used for a batch that has no result yet or was divided. */
         Outcome NONE = (index, callback) -> {};
 
         /** Reports the result to the callback of the message at this index. */
@@ -70,6 +76,9 @@ final class PendingBatch {
     /** The deduplication id of each message, or null if none has one. */
     private List<DeduplicationId> ids;
 
+    /** The messages whose partition the application has named, or null if there is none. */
+    private BitSet pinned;
+
     PendingBatch(BatchBuilder builder, long nowNanos) {
         this.builder = builder;
         this.createdNanos = nowNanos;
@@ -88,8 +97,18 @@ final class PendingBatch {
         return ids == null ? null : ids.get(index);
     }
 
-    void add(Record record, DeduplicationId id, SendCallback callback, long budget) {
+    boolean isPinned(int index) {
+        return pinned != null && pinned.get(index);
+    }
+
+    void add(Record record, DeduplicationId id, boolean isPinned, SendCallback callback, long budget) {
         builder.add(record);
+        if (isPinned) {
+            if (pinned == null) {
+                pinned = new BitSet();
+            }
+            pinned.set(count);
+        }
         if (id != null) {
             if (ids == null) {
                 ids = new ArrayList<>();
@@ -111,7 +130,11 @@ final class PendingBatch {
         return builder.sizeInBytes();
     }
 
-    void build(BuilderPool pool) {
+    /** Does nothing if the batch is built. {@link #reroute} can come before the thread that has closed the batch. */
+    synchronized void build(BuilderPool pool) {
+        if (isBuilt()) {
+            return;
+        }
         RecordBatch batch = builder.build();
         pool.release(builder);
         builder = null;
@@ -143,24 +166,48 @@ final class PendingBatch {
      * {@link #onEnd} run when both halves have completed.
      */
     List<PendingBatch> split(BuilderPool pool) {
-        List<ByteBuffer> records = built.records();
         int middle = count / 2;
-        long budgetOfFirst = budgetBytes * middle / count;
-        PendingBatch first = part(records, 0, middle, budgetOfFirst, pool);
-        PendingBatch second = part(records, middle, count, budgetBytes - budgetOfFirst, pool);
+        return List.copyOf(
+                divide((record, index) -> index < middle ? 0 : 1, pool).values());
+    }
+
+    /**
+     * Divides a batch that is not stored among the partitions that its keys now have.
+     *
+     * @return the built parts that replace this batch, by partition
+     */
+    Map<Integer, PendingBatch> reroute(int partition, int partitions, BuilderPool pool) {
+        build(pool);
+        Partitioner partitioner = new Partitioner();
+        return divide(
+                (record, index) -> record.key().isEmpty() || isPinned(index)
+                        ? partition
+                        : partitioner.choose(record.key(), partitions),
+                pool);
+    }
+
+    private SortedMap<Integer, PendingBatch> divide(ToIntBiFunction<Record, Integer> partOf, BuilderPool pool) {
+        SortedMap<Integer, PendingBatch> parts = new TreeMap<>();
+        List<ByteBuffer> records = built.records();
+        for (int i = 0; i < count; i++) {
+            Record record = RecordCodec.decode(records.get(i));
+            long budget = budgetBytes * (i + 1) / count - budgetBytes * i / count;
+            parts.computeIfAbsent(partOf.applyAsInt(record, i), any -> new PendingBatch(pool.take(), createdNanos))
+                    .add(record, idAt(i), isPinned(i), callbacks[i], budget);
+        }
+        parts.values().forEach(part -> part.build(pool));
         if (completionTasks != null) {
             List<Runnable> waiting = completionTasks;
-            AtomicInteger left = new AtomicInteger(2);
-            Runnable countDown = () -> {
-                if (left.decrementAndGet() == 0) {
-                    waiting.forEach(Runnable::run);
-                }
-            };
-            first.onEnd(countDown);
-            second.onEnd(countDown);
+            AtomicInteger left = new AtomicInteger(parts.size());
+            parts.values()
+                    .forEach(part -> part.onEnd(() -> {
+                        if (left.decrementAndGet() == 0) {
+                            waiting.forEach(Runnable::run);
+                        }
+                    }));
         }
         resolve(Outcome.NONE);
-        return List.of(first, second);
+        return parts;
     }
 
     /** Returns whether the batch consists of one message, to which tracing has added headers. */
@@ -178,22 +225,13 @@ final class PendingBatch {
         original.add(
                 record.withHeaders(record.headers().subList(0, ownHeaders)),
                 idAt(0),
+                isPinned(0),
                 new TracedCallback(traced.callback(), traced.span(), 0),
                 budgetBytes);
         original.completionTasks = completionTasks;
         original.build(pool);
         resolve(Outcome.NONE);
         return original;
-    }
-
-    private PendingBatch part(List<ByteBuffer> records, int from, int to, long budget, BuilderPool pool) {
-        PendingBatch part = new PendingBatch(pool.take(), createdNanos);
-        for (int i = from; i < to; i++) {
-            part.add(RecordCodec.decode(records.get(i)), idAt(i), callbacks[i], 0);
-        }
-        part.budgetBytes = budget;
-        part.build(pool);
-        return part;
     }
 
     /** Registers a task to run after the batch is stored or has failed, and its messages' callbacks have run. */

@@ -17,6 +17,7 @@ import io.mq.proto.PublishStreamReady;
 import io.mq.proto.Written;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * Sends a producer's batches to the leader of one shard, and retries those that were not stored. Partitions are served
  * round-robin, within the server's flow control window.
  *
- * <p>Confined to the event loop, except for {@link #start}, {@link #wake}, {@link #flush}, {@link #senders} and
+ * <p>Confined to the event loop, except for {@link #start}, {@link #wake}, {@link #senders} and
  * the methods for messages without a key.
  */
 final class PublishPipeline implements PublishSession.Owner {
@@ -38,6 +39,11 @@ final class PublishPipeline implements PublishSession.Owner {
 
         /** Called after a fatal error. The owner must then call {@link #shutDown}. */
         void ended(MqException why);
+
+        /** Adopts a higher partition count if one is waiting. Returns false if batches must first come to rest. */
+        boolean tryUpdateLayout();
+
+        boolean hasOneShard();
     }
 
     /**
@@ -105,7 +111,8 @@ final class PublishPipeline implements PublishSession.Owner {
                 : ProducerEpochTracker.forRandomId(config.deliveryTimeout());
         this.session = new PublishSession(config.topic(), producerId, epochs, shard, connection, this);
         this.reports = reports;
-        this.deduplicated = new DeduplicatedSends(config, connection, builders, reports, this::proceed);
+        this.deduplicated =
+                new DeduplicatedSends(config, connection, builders, reports, owner::hasOneShard, this::proceed);
         this.retry = connection.backoff();
     }
 
@@ -213,10 +220,17 @@ final class PublishPipeline implements PublishSession.Owner {
         pump();
     }
 
+    /** Continues with all partitions, after their batches have been rerouted. */
+    void resumeAll() {
+        List.of(senders).forEach(readyQueue::enqueue);
+        pump();
+    }
+
     private void pump() {
+        boolean isCurrent = owner.tryUpdateLayout();
         PartitionSender sender = readyQueue.first();
         while (sender != null && session.isReady()) {
-            PendingBatch batch = sender.next();
+            PendingBatch batch = isCurrent || sender.hasUncertainResend() ? sender.next() : null;
             if (batch == null) {
                 readyQueue.removeFirst();
             } else if (batch.hasIds()) {
@@ -396,20 +410,16 @@ final class PublishPipeline implements PublishSession.Owner {
             session.restart("timed out waiting for the result of a frame");
         } else {
             readyQueue.all().forEach(this::proceed);
+            // The batches that have timed out may have been the last ones that delayed a new layout.
+            owner.tryUpdateLayout();
         }
     }
 
-    /** Returns a future that completes when all previously sent messages have been stored or have failed. */
-    CompletableFuture<Void> flush() {
-        CompletableFuture<Void> flushed = new CompletableFuture<>();
-        connection.loop().later(() -> {
-            List<PendingBatch> unresolved = new ArrayList<>();
-            for (PartitionSender sender : senders) {
-                unresolved.addAll(sender.unresolved());
-            }
-            reports.whenReported(unresolved, flushed);
-        });
-        return flushed;
+    /** Returns the batches that have neither been stored nor failed. */
+    List<PendingBatch> unresolved() {
+        return Arrays.stream(senders)
+                .flatMap(sender -> sender.unresolved().stream())
+                .toList();
     }
 
     /** Stops accepting messages, fails all pending messages, and closes the stream. */

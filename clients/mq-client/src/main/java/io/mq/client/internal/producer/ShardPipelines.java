@@ -43,23 +43,26 @@ public final class ShardPipelines implements PublishPipeline.Owner {
     /** The pipelines by shard number. */
     private final Map<Integer, PublishPipeline> pipelines = new TreeMap<>();
 
-    private volatile Layout layout = new Layout(new PartitionSender[0], new PublishPipeline[0], List.of(), 0);
+    private volatile Layout layout = new Layout(new PartitionSender[0], new PublishPipeline[0], 0);
+
+    /** A layout with more partitions that waits for {@link #tryUpdateLayout}, or null. */
+    private Layout grown;
+
+    /** Held while the batches are rerouted and the layout is replaced. */
+    private final Object rerouting = new Object();
+
     private volatile int serverBatchBytesMax;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
     private boolean isClosed;
 
     /**
-     * An immutable snapshot of the sender and the pipeline of each partition, and the list of all pipelines.
+     * An immutable snapshot of the sender and the pipeline of each partition.
      *
      * @param shards the number of shards that hold partitions
      */
     @SuppressWarnings("ArrayRecordComponent") // The arrays are read on every send, and never compared.
-    private record Layout(
-            PartitionSender[] senders,
-            PublishPipeline[] pipelineByPartition,
-            List<PublishPipeline> pipelines,
-            long shards) {}
+    private record Layout(PartitionSender[] senders, PublishPipeline[] pipelineByPartition, long shards) {}
 
     public ShardPipelines(
             ProducerConfig config, long producerId, Connection connection, BufferBudget budget, BuilderPool builders) {
@@ -143,7 +146,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
     public void opened(PublishStreamReady ready) {
         PartitionSender[] senders = new PartitionSender[ready.getPartitions()];
         PublishPipeline[] pipelineByPartition = new PublishPipeline[senders.length];
-        if (isClosed || senders.length < layout.senders.length) {
+        if (isClosed || senders.length < (grown == null ? layout : grown).senders.length) {
             return;
         }
         for (int partition = 0; partition < senders.length; partition++) {
@@ -160,10 +163,47 @@ public final class ShardPipelines implements PublishPipeline.Owner {
         }
         serverBatchBytesMax = ready.getBatchBytesMax();
         long shards = Arrays.stream(pipelineByPartition).distinct().count();
-        layout = new Layout(senders, pipelineByPartition, List.copyOf(pipelines.values()), shards);
+        Layout reported = new Layout(senders, pipelineByPartition, shards);
+        if (layout.shards > 0 && senders.length > layout.senders.length) {
+            grown = reported;
+        } else {
+            layout = reported;
+        }
         if (!started.isDone() && isAnyStreaming()) {
             finishStart();
         }
+    }
+
+    /**
+     * Moves the waiting messages to the partitions that their keys now have. Otherwise a key's earlier messages would
+     * go to its old partition, and its later ones could overtake them. No pipeline sends a new batch until then.
+     */
+    @Override
+    public boolean tryUpdateLayout() {
+        if (grown == null || isClosed) {
+            return true;
+        }
+        if (!Arrays.stream(layout.senders).allMatch(PartitionSender::isAtRest)) {
+            return false;
+        }
+        synchronized (rerouting) {
+            PartitionSender[] targets = grown.senders;
+            Map<Integer, List<PendingBatch>> waiting = new TreeMap<>();
+            for (PartitionSender sender : layout.senders) {
+                waiting.put(sender.partition(), sender.drainFor(targets.length));
+            }
+            waiting.forEach((from, batches) -> batches.forEach(batch ->
+                    batch.reroute(from, targets.length, builders).forEach((to, part) -> targets[to].adopt(part))));
+            layout = grown;
+            grown = null;
+        }
+        pipelines.values().forEach(PublishPipeline::resumeAll);
+        return true;
+    }
+
+    @Override
+    public boolean hasOneShard() {
+        return layout.shards == 1;
     }
 
     @Override
@@ -176,6 +216,13 @@ public final class ShardPipelines implements PublishPipeline.Owner {
     /** Returns the senders, indexed by partition. The array is replaced when the topic gains partitions. */
     public PartitionSender[] senders() {
         return layout.senders;
+    }
+
+    /** Like {@link #senders}, but waits for a rerouting that is in progress. */
+    public PartitionSender[] sendersAfterRerouting() {
+        synchronized (rerouting) {
+            return layout.senders;
+        }
     }
 
     /** Notifies the event loop that the partition has messages to send. */
@@ -219,8 +266,15 @@ public final class ShardPipelines implements PublishPipeline.Owner {
 
     /** Returns a future that completes when all previously sent messages have been stored or have failed. */
     public CompletableFuture<Void> flush() {
-        return CompletableFuture.allOf(
-                layout.pipelines.stream().map(PublishPipeline::flush).toArray(CompletableFuture[]::new));
+        CompletableFuture<Void> flushed = new CompletableFuture<>();
+        connection
+                .loop()
+                .later(() -> reports.whenReported(
+                        pipelines.values().stream()
+                                .flatMap(pipeline -> pipeline.unresolved().stream())
+                                .toList(),
+                        flushed));
+        return flushed;
     }
 
     /**
