@@ -13,7 +13,7 @@ class OperationCoverageTest {
     private static final String MISSING = "PEEK FETCH_RAW COMMIT_OFFSET DESCRIBE_NODE HISTORY EVENTS PING PING_STREAM";
 
     /** Commands do the same through other operations. */
-    private static final String REPLACED = "PUBLISH_BATCH SUBSCRIBE RECEIVE SETTLE FETCH_OFFSETS HEALTH";
+    private static final String REPLACED = "PUBLISH_BATCH SUBSCRIBE RECEIVE SETTLE FETCH_OFFSETS HEALTH PLAN";
 
     /** The parts of transactions and of Jakarta Messaging that applications call. */
     private static final String ONLY_FOR_APPLICATIONS = """
