@@ -7,7 +7,6 @@ import io.mq.core.broker.publish.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
-import io.mq.core.message.Topic;
 import io.mq.core.session.Session;
 import io.mq.grpc.publish.PublishMarshallers.Frame;
 import io.mq.grpc.publish.PublishMarshallers.Init;
@@ -20,13 +19,11 @@ import io.mq.proto.PublishStreamInit;
 import io.mq.proto.PublishStreamResponse;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * Handles a PublishStream call. The client sends frames, each with one batch. This class submits each frame to the
@@ -55,7 +52,6 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     private static final long PARTITIONS_CHECK_MILLIS = 1000;
 
     private final Session session;
-    private final Function<String, Optional<Topic>> topics;
     private final ServerCallStreamObserver<PublishStreamResponse> call;
     private final Executor loop;
     private final ScheduledExecutorService timer;
@@ -109,7 +105,6 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
     /** @param loop the call's event loop, on which this constructor must run */
     public PublishStream(
             Session session,
-            Function<String, Optional<Topic>> topics,
             ServerCallStreamObserver<PublishStreamResponse> call,
             Executor loop,
             ScheduledExecutorService timer,
@@ -117,7 +112,6 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
             InFlightFrameLimit frameLimit,
             Runnable onEnded) {
         this.session = session.longLived(this::endLater);
-        this.topics = topics;
         this.call = call;
         this.loop = loop;
         this.timer = timer;
@@ -199,7 +193,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
 
     /** Makes the client reconnect if the topic has gained partitions, because its keys now belong to other ones. */
     private boolean endIfOutdated() {
-        int current = topics.apply(topic).map(Topic::partitions).orElse(partitions);
+        int current = session.partitionsOf(topic);
         if (current > partitions && endReason == null) {
             endReason = BrokerException.of(
                     Reason.NOT_LEADER,

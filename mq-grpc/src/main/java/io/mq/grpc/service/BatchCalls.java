@@ -130,7 +130,6 @@ public final class BatchCalls {
     private StreamObserver<StreamRequest> publishStream(StreamObserver<PublishStreamResponse> caller) {
         return streams.open(onEnded -> new PublishStream(
                 auth.currentSession(),
-                broker.topics()::find,
                 (ServerCallStreamObserver<PublishStreamResponse>) caller,
                 loops.current(),
                 consumeConfig.scheduler(),

@@ -496,6 +496,11 @@ public final class Session {
         return broker.batchPublisher().start(opening);
     }
 
+    /** Returns the partition count of a topic, or 0 if it is gone. Pass only a topic whose producer has started. */
+    public int partitionsOf(String topic) {
+        return broker.topics().find(topic).map(Topic::partitions).orElse(0);
+    }
+
     /** Returns the size of the largest batch that the broker accepts, in bytes. */
     public int batchBytesMax() {
         return broker.batchPublisher().batchBytesMax();

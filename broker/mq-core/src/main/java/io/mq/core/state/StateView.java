@@ -313,6 +313,14 @@ public final class StateView {
                 .findAny();
     }
 
+    /** Returns whether a prepared transaction would publish to a topic if it were committed. */
+    public boolean hasPreparedMessages(Topic topic) {
+        return shards.stream()
+                .flatMap(shard -> shard.transactions().all().stream())
+                .flatMap(row -> row.parts().batches().stream())
+                .anyMatch(part -> part.log().topicId() == topic.id());
+    }
+
     public PriorityRanges priorities(Topic topic, PartitionId partition) {
         return shards.get(topic.shardOf(partition.partition())).priorities().of(partition);
     }

@@ -54,7 +54,7 @@ class BrokerGaugesTest {
 
         for (int offset = 0; offset <= 3; offset++) {
             broker.groups()
-                    .seek(new SeekRequest("g", "t", OptionalInt.of(1), new StartPosition.AtOffset(offset), false))
+                    .seek(new SeekRequest("g", "t", OptionalInt.of(1), new StartPosition.AtOffset(offset), false, true))
                     .join();
 
             assertThat(sampled().lag().messages()).isEqualTo(3 - offset);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.CleanupPolicy;
@@ -17,6 +18,8 @@ import io.mq.core.queue.settle.Settlement.Action;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +91,22 @@ class AddedPartitionsTest extends QueueFixture {
         publish(new Due.After(Duration.ofDays(1)), List.of(record("order-7", "remind")));
 
         assertRefused(checkGrowthLater(), "scheduled messages with keys");
+    }
+
+    @Test
+    void preparedTransactionPreventsGrowthUntilItIsDecided() {
+        TransactionRequest.Publish publish = new TransactionRequest.Publish(
+                TOPIC, OptionalInt.empty(), List.of(record("order-7", "charge")), Optional.empty(), Due.NOW);
+        TransactionRequest request = new TransactionRequest(Optional.empty(), List.of(publish), List.of(), List.of());
+        fixture.broker().transactions().prepare("", "xid", request).join();
+        assertRefused(checkGrowthLater(), "prepared transaction");
+
+        fixture.broker()
+                .transactions()
+                .prepared()
+                .decide("xid", false, false, scope -> {})
+                .join();
+        assertThat(checkGrowthLater()).succeedsWithin(Duration.ofMinutes(1));
     }
 
     @Test

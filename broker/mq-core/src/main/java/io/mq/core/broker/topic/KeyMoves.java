@@ -36,10 +36,13 @@ public final class KeyMoves {
     private static final Criteria HAS_KEY =
             new Criteria(Optional.empty(), Map.of(), "", Filter.parse("key IS NOT NULL"));
 
-    /** How long the client libraries use a partition count before they ask for it again. */
-    private static final Duration PARTITIONS_CACHED = Duration.ofSeconds(30);
+    /** A producer counts as running if it has published within this time. */
+    private static final Duration RECENT = Duration.ofSeconds(30);
 
-    /** How long a topic that has just received keys must stay without new ones. The caller waits for this time. */
+    /**
+     * How long a topic that has just received keys must stay without new ones. The caller waits for this time. It must
+     * exceed the pause after which the Python and Node clients ask for the partition count again.
+     */
     private static final Duration QUIET = Duration.ofSeconds(2);
 
     /** Bounds the search of a long backlog without keys. Each page has the time limit of a search request. */
@@ -70,6 +73,12 @@ public final class KeyMoves {
             return isCompacted && !topic.config().isCompacted()
                     ? requireNoMovedKeys(topic)
                     : CompletableFuture.completedFuture(null);
+        }
+        if (state.hasPreparedMessages(topic)) {
+            return CompletableFuture.failedFuture(
+                    refusal(
+                            topic,
+                            "has messages in a prepared transaction, which would arrive in their keys' old partitions; try again when it is decided"));
         }
         if (isCompacted) {
             return requireNoKey(
@@ -104,7 +113,7 @@ public final class KeyMoves {
 
     /** A running producer would publish to the old partitions for a while, and others meanwhile to the new ones. */
     private CompletableFuture<Void> requireNoProducers(Topic topic) {
-        Optional<Instant> since = Optional.of(clock.instant().minus(PARTITIONS_CACHED));
+        Optional<Instant> since = Optional.of(clock.instant().minus(RECENT));
         Window recent = new Window(since, Optional.empty(), Optional.empty(), Optional.empty());
         return stored(topic, Optional.empty(), recent)
                 .apply("")
