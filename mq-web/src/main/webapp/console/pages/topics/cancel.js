@@ -7,31 +7,36 @@ import { count, plural, time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Failure } from '../../ui/parts.js';
 
-/** @typedef {{topic: string, parameters: URLSearchParams, isAll: boolean}} Selection */
-/** @typedef {{matched: number, cancelled: number, unreadable: number, isDone: boolean}} Totals */
+/** @typedef {{topic: string, parameters: URLSearchParams, isAll: boolean, until?: string}} Selection */
+/** @typedef {{matched: number, cancelled: number, unreadable: number, isDone: boolean, until?: string}} Totals */
 
 /** @type {Totals} */
 const NOTHING = { matched: 0, cancelled: 0, unreadable: 0, isDone: false };
 
 /**
  * Follows the node's cursor through the schedule. An abort takes effect between requests, so that the totals are exact.
+ * A dry run returns `until`, which keeps the following requests from the messages that are published later.
  *
  * @param {Selection} selection
  * @param {boolean} isDryRun
  * @param {AbortSignal} signal
  * @param {(totals: Totals) => void} onProgress
  */
-async function cancelInSteps({ topic, parameters, isAll }, isDryRun, signal, onProgress) {
+async function cancelInSteps({ topic, parameters, isAll, until }, isDryRun, signal, onProgress) {
   const query = new URLSearchParams(`${parameters}&all=${isAll}&dryRun=${isDryRun}`);
   query.delete('truncate');
-  let totals = NOTHING;
+  let totals = { ...NOTHING, until };
   while (!totals.isDone && !signal.aborted) {
+    if (totals.until) {
+      query.set('until', totals.until);
+    }
     const step = await api.post(`${path`topics/${topic}/scheduled/cancel`}?${query}`);
     totals = {
       matched: totals.matched + step.matched,
       cancelled: totals.cancelled + step.cancelled,
       unreadable: totals.unreadable + step.unreadable,
       isDone: !step.cursor,
+      until: totals.until ?? step.until,
     };
     onProgress(totals);
     query.set('cursor', step.cursor);
@@ -40,24 +45,12 @@ async function cancelInSteps({ topic, parameters, isAll }, isDryRun, signal, onP
 }
 
 /**
- * Leaves out the messages that are published from now on, so that the cancellation takes none that were not counted.
- *
- * @param {URLSearchParams} parameters
- */
-function untilNow(parameters) {
-  const bounded = new URLSearchParams(parameters);
-  const until = parameters.get('until');
-  bounded.set('until', new Date(Math.min(Date.now(), until ? Date.parse(until) : Infinity)).toISOString());
-  return bounded;
-}
-
-/**
  * Starts with a dry run. Closing the dialog stops the dry run or the cancellation.
  *
  * @param {Selection & {onChange: () => void}} properties
  */
 export function CancelMatching({ onChange, ...asked }) {
-  const [selection] = useState(() => ({ ...asked, parameters: untilNow(asked.parameters) }));
+  const [selection] = useState(asked);
   const [closing] = useState(() => new AbortController());
   const [found, setFound] = useState(NOTHING);
   const [progress, setProgress] = useState(NOTHING);
@@ -67,7 +60,7 @@ export function CancelMatching({ onChange, ...asked }) {
     return () => closing.abort();
   }, []);
   async function cancel() {
-    const done = await cancelInSteps(selection, false, closing.signal, setProgress).finally(onChange);
+    const done = await cancelInSteps({ ...selection, until: found.until }, false, closing.signal, setProgress).finally(onChange);
     const cancelled = plural(done.cancelled, 'message');
     if (!done.isDone) {
       return `Stopped after cancelling ${cancelled}`;
@@ -86,7 +79,7 @@ export function CancelMatching({ onChange, ...asked }) {
     <${Confirmation} title="Cancel ${plural(found.matched, 'scheduled message')}?" submit="Cancel messages"
         dismiss="Keep" name=${selection.topic} action=${cancel}>
       This cancels every scheduled message ${selection.isAll ? 'of the topic' : 'that matches the search'},
-      if it was published by ${time(selection.parameters.get('until'))}. It cannot be undone.
+      if it was published by ${time(found.until)}. It cannot be undone.
       ${found.unreadable > 0 && ` It skips ${plural(found.unreadable, 'message')} that cannot be read.`}
       <strong role="status">${progress.cancelled > 0 && ` Cancelled ${count(progress.cancelled)} so far.`}</strong>
     <//>`;

@@ -37,7 +37,23 @@ class ScheduledCommandTest extends WithRecordingNode {
         responder = request -> "{\"matched\": 5}";
 
         assertThat(mq.onTerminal().run("scheduled cancel t --all", "n\n").failed(1))
-                .contains("5 scheduled messages", "any new ones");
+                .contains("5 scheduled messages");
         assertThat(requests).singleElement().asString().endsWith("dryRun=true");
+    }
+
+    @Test
+    void confirmedCancellationKeepsToTheTimeOfItsDryRun() {
+        responder = request -> "{\"matched\": 1%s%s}"
+                .formatted(
+                        request.contains("dryRun") ? ", \"until\": \"2026-01-01T00:00:00Z\"" : "",
+                        request.contains("cursor") ? "" : ", \"cursor\": \"c\"");
+
+        mq.onTerminal()
+                .run("scheduled cancel t --until 2030-01-01T00:00:00Z", "y\n")
+                .ok();
+
+        assertThat(requests).hasSize(4).first().asString().contains("until=2030");
+        assertThat(requests.stream().skip(1))
+                .allMatch(request -> request.contains("until=2026") && !request.contains("until=2030"));
     }
 }

@@ -159,21 +159,19 @@ public record ScheduledCommand(CliInvocation call) {
                     boolean isDryRun) {
         OptionValues.require(
                 isAll != selection.hasCriteria(), "give either criteria, such as a text or --key, or --all");
-        Route request = selection.route("scheduled", "cancel").with("all", isAll ? true : null);
-        Route dryRun = request.with("dryRun", true);
         String topic = selection.match.topic();
         if (isDryRun) {
-            Totals found = run(dryRun);
+            Totals found = run(selection, isAll, true);
             call.done(
                     found.toJson(),
                     "Would cancel %s of topic '%s'. Nothing was changed.".formatted(count(found.matched), topic));
             return;
         }
         // Count first only for a prompt, because messages keep falling due during the count.
-        long announced = call.asks() ? requireMatches(run(dryRun)).matched : 0;
-        call.confirm("Cancel %s of topic '%s' (and any new ones that match)"
-                .formatted(announced > 0 ? count(announced) : "scheduled messages", topic));
-        Totals done = requireMatches(run(request));
+        long announced = call.asks() ? requireMatches(run(selection, isAll, true)).matched : 0;
+        call.confirm(
+                "Cancel %s of topic '%s'".formatted(announced > 0 ? count(announced) : "scheduled messages", topic));
+        Totals done = requireMatches(run(selection, isAll, false));
         long missed = Math.max(announced, done.matched) - done.cancelled;
         call.done(
                 done.toJson(),
@@ -183,12 +181,19 @@ public record ScheduledCommand(CliInvocation call) {
                                 : ""));
     }
 
-    private Totals run(Route request) {
+    /** A dry run narrows the selection to the messages that were published before it began. */
+    private Totals run(Selection selection, boolean isAll, boolean isDryRun) {
         Totals totals = new Totals();
         Optional<String> cursor = Optional.empty();
         try (Progress progress = new Progress(call.shell(), "examined")) {
             do {
-                Json page = call.rest().send("POST", request.with("cursor", cursor.orElse(null)), null);
+                Route request = selection
+                        .route("scheduled", "cancel")
+                        .with("all", isAll ? true : null)
+                        .with("dryRun", isDryRun ? true : null)
+                        .with("cursor", cursor.orElse(null));
+                Json page = call.rest().send("POST", request, null);
+                page.find("until").ifPresent(time -> selection.until = Instant.parse(time));
                 totals.add(page, progress);
                 cursor = page.find("cursor");
             } while (cursor.isPresent());
