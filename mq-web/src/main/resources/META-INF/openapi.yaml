@@ -625,6 +625,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/scheduleName'
+        - $ref: '#/components/parameters/failIfExists'
       requestBody:
         required: true
         content:
@@ -643,6 +644,7 @@ paths:
               schema: { $ref: '#/components/schemas/DeclaredSchedule' }
         '400': { $ref: '#/components/responses/Invalid' }
         '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
@@ -1261,6 +1263,7 @@ paths:
       summary: "Like PATCH, but always creates a missing group"
       parameters:
         - $ref: '#/components/parameters/group'
+        - $ref: '#/components/parameters/failIfExists'
       requestBody:
         required: true
         content:
@@ -2336,6 +2339,11 @@ components:
     password: { type: http, scheme: basic }
     token: { type: http, scheme: bearer }
   parameters:
+    failIfExists:
+      name: failIfExists
+      in: query
+      description: Only create it, and fail with 409 if the name is taken
+      schema: { type: boolean, default: false }
     dryRun:
       name: dryRun
       in: query

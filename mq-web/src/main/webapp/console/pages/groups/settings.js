@@ -61,12 +61,7 @@ export const maySet = may => may('group', 'consume') || may('group', 'seek');
 export function CreateGroup() {
   async function create({ name: typed, ackMode }) {
     const name = typed.trim();
-    // The same request would turn a log that is there into a queue, for good.
-    const { groups } = await api.get(withQuery('groups', { prefix: name, pageSize: 1 }));
-    if (groups.includes(name)) {
-      throw new Error(`there is a group ${name} already; take another name`);
-    }
-    await api.put(path`groups/${name}`, { ackMode });
+    await api.put(withQuery(path`groups/${name}`, { failIfExists: true }), { ackMode });
     go(link`groups/${name}/settings`);
     return `Created group ${name}`;
   }
@@ -79,12 +74,12 @@ export function CreateGroup() {
 
 function AllSettings({ listed, values, save }) {
   const settings = [...listed, ...useOtherSettings(values)];
-  return html`<${SettingsCard} settings=${settings} values=${values} save=${save} />`;
+  return html`<${SettingsCard} settings=${settings} values=${values} save=${save} hasPlan />`;
 }
 
 export const Settings = ({ name, group, may }) => html`
   <${AllSettings} listed=${group.ackMode === 'QUEUE' ? OF_A_QUEUE : [FILTER, KIND]} values=${group.settings}
-      save=${maySet(may) && may('group', 'alter') && (changes => api.patch(path`groups/${name}`, changes))} />
+      save=${maySet(may) && may('group', 'alter') && ((changes, step) => api.patch(path`groups/${name}`, { ...changes, ...step }))} />
   <${Card}>
     <div class="bar">
       <span class="muted">Created ${time(group.createdAt)}</span>

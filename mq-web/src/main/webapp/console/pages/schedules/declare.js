@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { api, path } from '../../api/client.js';
+import { api, path, withQuery } from '../../api/client.js';
 import { FormDialog } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
 import { html } from '../../ui/html.js';
@@ -16,11 +16,7 @@ export function Declare({ topic: initialTopic }) {
   const [kind, setKind] = useState('cron');
   /** @param {Record<string, string>} values */
   async function declare({ topic, name, ...options }) {
-    const target = path`schedules/${topic.trim()}/${name.trim()}`;
-    // A declaration would replace the existing schedule without a warning.
-    if (await api.get(target).catch(problem => (problem.status === 404 ? null : Promise.reject(problem)))) {
-      throw new Error('the topic already has a schedule with this name; choose another name, or delete that schedule');
-    }
+    const target = withQuery(path`schedules/${topic.trim()}/${name.trim()}`, { failIfExists: true });
     const { headerList, ...content } = contentOf(draft);
     const headers = Object.fromEntries(headerList.map((/** @type {Header} */ header) => [header.name, header.value]));
     if (Object.keys(headers).length < headerList.length) {

@@ -25,6 +25,8 @@ class PlannedChangeTest extends WithRecordingNode {
                 "topic trim t --before 5",
                 "topic accept-gaps t",
                 "group delete g",
+                "group alter g --filter n=1",
+                "group skip g t -m 0:1",
                 "group purge g",
                 "group seek g t --to 1h",
                 "group prune --idle 1d",
@@ -61,6 +63,12 @@ class PlannedChangeTest extends WithRecordingNode {
 
         assertThat(answer("topic alter t --retention 9d", "").failed(0)).doesNotContain("[y/N]");
         assertThat(requests).last().asString().contains("\"plan\":\"first\"");
+    }
+
+    @Test
+    void declaringAnExistingGroupWithAFilterShowsThePlan() {
+        assertThat(answer("group create g --filter n=1", "n\n").failed(1)).contains("Deletes 7 things.");
+        assertThat(requests).allMatch(request -> request.startsWith("GET") || request.contains("dryRun"));
     }
 
     @Test

@@ -75,6 +75,8 @@ class StatusMappingTest {
             Map.entry(Reason.WRONG_ACK_MODE, Code.FAILED_PRECONDITION),
             Map.entry(Reason.MESSAGE_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Reason.SCHEDULE_NOT_FOUND, Code.NOT_FOUND),
+            Map.entry(Reason.SCHEDULE_EXISTS, Code.ALREADY_EXISTS),
+            Map.entry(Reason.GROUP_EXISTS, Code.ALREADY_EXISTS),
             Map.entry(Reason.PLAN_CHANGED, Code.FAILED_PRECONDITION),
             Map.entry(Reason.KEYS_WOULD_MOVE, Code.FAILED_PRECONDITION),
             Map.entry(Reason.REDRIVE_UNFINISHED, Code.FAILED_PRECONDITION),

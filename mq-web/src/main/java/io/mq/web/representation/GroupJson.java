@@ -16,6 +16,7 @@ import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupSetting;
 import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.GroupSample;
+import io.mq.core.plan.Plan;
 import io.mq.core.plan.Planned;
 import io.mq.web.problem.PlanEffect;
 import io.mq.web.representation.QueueJson.QueueTopic;
@@ -381,10 +382,32 @@ public final class GroupJson {
             @Schema(
                     nullable = true,
                     description = "Only in the response to a change: the filter may not mean what was intended")
-            String warning) {
+            String warning,
+
+            @Schema(
+                    nullable = true,
+                    description = "Only in a request: report the effects and a plan, and change nothing")
+            Boolean dryRun,
+
+            @Schema(nullable = true, description = PlanJson.PLAN)
+            String plan,
+
+            @Schema(nullable = true, description = PlanJson.EFFECTS)
+            List<PlanEffect> effects) {
+
+        public static GroupConfig of(Planned<GroupSettings> change) {
+            GroupSettings settings = change.result();
+            return of(settings, Ambiguities.warning(settings.filter()), change.plan());
+        }
 
         public static GroupConfig of(GroupSettings settings, Optional<String> warning) {
+            return of(settings, warning, Optional.empty());
+        }
+
+        private static GroupConfig of(GroupSettings settings, Optional<String> warning, Optional<Plan> plan) {
             Map<String, Object> members = new HashMap<>();
+            members.put("plan", PlanJson.token(plan));
+            members.put("effects", PlanJson.effects(plan));
             GroupSetting.all().stream()
                     .filter(setting -> settings.isQueue() || !setting.isForQueues())
                     .forEach(setting -> members.put(setting.name(), toMember(settings.get(setting))));

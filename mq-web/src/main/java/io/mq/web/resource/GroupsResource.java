@@ -2,10 +2,8 @@ package io.mq.web.resource;
 
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.TopicSeekResult;
-import io.mq.core.filter.Ambiguities;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.overview.GroupSample;
 import io.mq.core.plan.Confirmation;
 import io.mq.core.plan.Planned;
@@ -24,6 +22,7 @@ import io.mq.web.representation.GroupJson.SoughtGroup;
 import io.mq.web.representation.PlanJson;
 import io.mq.web.representation.PurgeJson;
 import io.mq.web.representation.PurgeJson.PurgeResult;
+import io.mq.web.request.Field;
 import io.mq.web.request.Required;
 import io.mq.web.request.Within;
 import jakarta.enterprise.context.RequestScoped;
@@ -116,18 +115,32 @@ public class GroupsResource {
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<GroupConfig> alter(@PathParam("group") String group, GroupConfig change) {
-        return respond(session.queues().changeGroup(group, change.toChange(), change.topicsToAdd()));
+        return alter(group, change, false);
     }
 
-    private CompletionStage<GroupConfig> respond(CompletionStage<GroupSettings> altered) {
-        return responder.of(altered, settings -> GroupConfig.of(settings, Ambiguities.warning(settings.filter())));
+    private CompletionStage<GroupConfig> alter(String group, GroupConfig change, boolean createsGroup) {
+        Confirmation confirmation = PlanJson.confirmation(change.dryRun(), change.plan());
+        return responder.of(
+                session.plans().alterGroup(group, change.toChange(), change.topicsToAdd(), createsGroup, confirmation),
+                GroupConfig::of);
     }
 
     @PUT
     @Path("{group}")
     @Consumes(MediaType.APPLICATION_JSON)
-    public CompletionStage<GroupConfig> put(@PathParam("group") String group, GroupConfig change) {
-        return respond(session.queues().alterGroup(group, change.toChange(), change.topicsToAdd()));
+    public CompletionStage<GroupConfig> put(
+            @PathParam("group") String group,
+            @QueryParam("failIfExists") @DefaultValue("false") Boolean mustBeNew,
+            GroupConfig change) {
+        if (!mustBeNew) {
+            return alter(group, change, true);
+        }
+        if (!PlanJson.confirmation(change.dryRun(), change.plan()).equals(Confirmation.NONE)) {
+            throw Field.invalid("failIfExists", "creates a group, which has no plan; omit dryRun and plan");
+        }
+        return responder.of(
+                session.queues().createGroup(group, change.toChange(), change.topicsToAdd()),
+                created -> GroupConfig.of(Planned.done(created)));
     }
 
     @POST

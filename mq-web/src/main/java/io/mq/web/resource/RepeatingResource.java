@@ -57,8 +57,11 @@ public class RepeatingResource {
     @Path("{topic}/{name}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> declare(
-            @PathParam("topic") String topic, @PathParam("name") String name, DeclareSchedule request) {
-        return responder.of(session.repeating().declare(request.toRequest(topic, name)), declared -> {
+            @PathParam("topic") String topic,
+            @PathParam("name") String name,
+            @QueryParam("failIfExists") @DefaultValue("false") Boolean mustBeNew,
+            DeclareSchedule request) {
+        return responder.of(session.repeating().declare(request.toRequest(topic, name), mustBeNew), declared -> {
             boolean isNew = declared.outcome() == Declared.Outcome.CREATED;
             return Response.status(isNew ? Response.Status.CREATED : Response.Status.OK)
                     .entity(DeclaredSchedule.of(declared))

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PlanRequestsTest extends RequestsThroughFollower {
@@ -158,7 +160,49 @@ class PlanRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
+    void newFilterIsPlanned() {
+        call(200, "PUT " + group, "{'topics': ['" + name + "']}");
+        publish(2);
+        String shown = call(200, "PATCH " + group, "{'filter': 'n = 7', 'dryRun': true}");
+        assertThat(shown).contains("loses 2 unread messages.");
+        assertThat(get(group)).contains("'filter':''");
+
+        call(409, "PUT " + group, "{'filter': 'n = 8', 'plan': '" + planOf(shown) + "'}");
+        assertThat(call(200, "PATCH " + group, "{'filter': 'n = 7', 'plan': '" + planOf(shown) + "'}"))
+                .isEqualTo("{'ackMode':'LOG','filter':'n = 7'}");
+    }
+
+    @Test
+    void failIfExistsLeavesAGroupOrScheduleAsItIs() {
+        String create = "PUT " + group + "?failIfExists=true";
+        call(400, create, "{'dryRun': true}");
+        call(200, create, "{'ackMode': 'LOG'}");
+        assertThat(call(409, create, "{'ackMode': 'LOG'}")).contains("GROUP_EXISTS");
+        call(409, create, "{'ackMode': 'QUEUE'}");
+        assertThat(get(group)).contains("'ackMode':'LOG'");
+
+        String schedule = "/schedules/" + name + "/s";
+        List<Integer> statuses = IntStream.rangeClosed(1, 8)
+                .mapToObj(day -> send("PUT " + schedule + "?failIfExists=true", "{'cron': '0 3 " + day + " 1 *'}"))
+                .toList()
+                .stream()
+                .map(response -> response.join().statusCode())
+                .toList();
+        assertThat(statuses).containsOnly(201, 409).containsOnlyOnce(201);
+        assertThat(get(schedule)).contains("0 3 " + (statuses.indexOf(201) + 1) + " 1 *");
+    }
+
+    @Test
     void misspeltGroupIsRefused() {
+        String places = "{'messages': [{'offset': 0}]}";
+        call(404, "DELETE " + group + "?dryRun=true", "");
+        call(404, "POST " + group + "/seek", "{'allTopics': true, 'to': 'latest'}");
+        call(404, "POST " + group + "/purge", "{}");
+        call(404, "POST " + group + "/pause", "{}");
+        call(404, "POST " + queue + "/redrive", "{}");
+        call(404, "POST " + queue + "/discard", "{'dryRun': true}");
+        call(404, "POST " + queue + "/skip", places);
+        call(404, "POST " + queue + "/free", places);
         call(404, "PATCH " + group, "{'rateLimit': 1}");
         call(404, "POST " + group + "/seek", "{'topic': '" + name + "', 'to': 'latest'}");
         call(404, "GET " + group, "");

@@ -645,7 +645,7 @@ public final class Backlog {
         return next + early.size();
     }
 
-    synchronized long countUnreadBelow(long offset) {
+    public synchronized long countUnreadBelow(long offset) {
         return offset <= next ? 0 : offset - next - early.countBelow(offset);
     }
 

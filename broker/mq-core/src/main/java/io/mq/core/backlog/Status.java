@@ -28,7 +28,7 @@ public enum Status {
         return deliveryState;
     }
 
-    boolean isDead() {
+    public boolean isDead() {
         return deliveryState == DeliveryState.DEAD;
     }
 

@@ -138,6 +138,8 @@ public final class RefusalCheck {
                     OFFSET_OUT_OF_RANGE,
                     MESSAGE_NOT_FOUND,
                     SCHEDULE_NOT_FOUND,
+                    SCHEDULE_EXISTS,
+                    GROUP_EXISTS,
                     GROUP_HAS_MEMBERS,
                     SEQUENCE_GAP,
                     SEQUENCE_FORGOTTEN,

@@ -26,7 +26,7 @@ public final class DeliveryFilter {
     /** The topic's TTL, or {@link Expiry#NEVER} if it has none. */
     private final long ttlMillis;
 
-    DeliveryFilter(Topic topic, Filter filter, long nowMillis) {
+    public DeliveryFilter(Topic topic, Filter filter, long nowMillis) {
         this.topic = topic;
         this.filter = filter;
         this.nowMillis = nowMillis;

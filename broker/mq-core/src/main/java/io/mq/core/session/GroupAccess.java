@@ -152,6 +152,16 @@ final class GroupAccess {
                 .thenCompose(stored -> withinScope.get());
     }
 
+    /** Checks the topic permissions like {@link #whenAlterable}, but stores no filter scope. */
+    void requireAlterable(String group, GroupSettings.Change change, List<String> addedTopics) {
+        requireNotPrivate(group, addedTopics);
+        if (!authorizer.consumableTopics().coversEveryTopic()) {
+            var unused = requireAlterable(group, change);
+        } else if (change.filter().isPresent() && !authorizer.isOperator()) {
+            find(group).ifPresent(found -> requireNotPrivate(group, found.topics()));
+        }
+    }
+
     /**
      * Throws if the caller lacks the topic permissions for this change.
      *

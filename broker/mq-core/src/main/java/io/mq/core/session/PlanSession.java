@@ -11,6 +11,8 @@ import io.mq.core.broker.plan.Planner;
 import io.mq.core.broker.topic.Shredded;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.filter.Filter;
+import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.plan.Confirmation;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -54,7 +57,11 @@ public final class PlanSession {
         this.session = session;
         this.broker = broker;
         this.authorizer = session.authorizer();
-        this.planner = broker.groups().planner();
+        this.planner = broker.groups()
+                .planner()
+                .forCaller(
+                        group -> authorizer.sees(Kind.GROUP, group),
+                        topic -> authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic));
     }
 
     /** @param action gets the result of the dry run, unless the call has no plan */
@@ -76,10 +83,6 @@ public final class PlanSession {
                     return action.apply(Optional.of(current.result()));
                 })
                 .thenApply(Planned::done);
-    }
-
-    private boolean seesGroup(String group) {
-        return authorizer.sees(Kind.GROUP, group);
     }
 
     public CompletableFuture<Planned<Topic>> deleteTopic(String name, Confirmation confirmation) {
@@ -108,7 +111,7 @@ public final class PlanSession {
     private CompletableFuture<Planned<Topic>> planDeletion(String action, String name, List<Effect> further) {
         TopicDescription description = broker.topics().describe(name);
         Topic topic = description.topic();
-        return planner.ofDeletion(description, this::seesGroup).thenApply(effects -> {
+        return planner.ofDeletion(description).thenApply(effects -> {
             List<Effect> all = new ArrayList<>(effects);
             all.addAll(further);
             return Planned.of(topic, Plan.of(Stream.of(action, topic.id(), name), all, ""));
@@ -129,10 +132,34 @@ public final class PlanSession {
                             ? session.requireKeysSafe(name, partitions, change)
                             : CompletableFuture.completedFuture(null);
                     return isSafe.thenCompose(
-                                    safe -> planner.ofChange(broker.topics().describe(topic), change, this::seesGroup))
+                                    safe -> planner.ofChange(broker.topics().describe(topic), change))
                             .thenApply(effects -> Planned.of(topic, Plan.of(subject, effects, "")));
                 }),
                 planned -> session.alterTopic(name, partitions, change));
+    }
+
+    /**
+     * Changes a group's settings. Only a new filter has effects, and only an existing group has a plan.
+     *
+     * @param createsGroup whether a missing group is created even if the change states neither its kind nor a topic
+     */
+    public CompletableFuture<Planned<GroupSettings>> alterGroup(
+            String group,
+            GroupSettings.Change change,
+            List<String> topics,
+            boolean createsGroup,
+            Confirmation confirmation) {
+        QueueSession queues = session.queues();
+        return run(
+                confirmation,
+                () -> queues.validateChange(group, change, topics).thenCompose(after -> {
+                    Stream<?> subject = Stream.of("alter group", group, change.filter());
+                    return planner.ofFilter(group, Filter.parse(after.filter()))
+                            .thenApply(effects -> Planned.of(after, Plan.of(subject, effects, "")));
+                }),
+                planned -> createsGroup
+                        ? queues.alterGroup(group, change, topics)
+                        : queues.changeGroup(group, change, topics));
     }
 
     public CompletableFuture<Planned<Boolean>> deleteGroup(String group, Confirmation confirmation) {
@@ -185,32 +212,22 @@ public final class PlanSession {
 
     private CompletableFuture<Planned<List<TopicSeekResult>>> seek(
             String group, List<SeekRequest> requests, Confirmation confirmation) {
-        if (confirmation.equals(Confirmation.NONE) && requests.size() == 1) {
-            return seekInTurn(requests).thenApply(Planned::done);
-        }
         List<SeekRequest> dryRuns = requests.stream().map(SeekRequest::asDryRun).toList();
-        return seekInTurn(dryRuns).thenCompose(results -> {
-            Plan plan = Plan.of(
-                    Stream.concat(
+        return run(
+                confirmation,
+                () -> seekInTurn(dryRuns).thenCompose(results -> {
+                    Stream<?> subject = Stream.concat(
                             dryRuns.stream(),
-                            results.stream().map(each -> each.topic().topic().id())),
-                    planner.ofSeek(
-                            group,
-                            results.stream()
-                                    .collect(Collectors.toMap(
-                                            each -> each.topic().topic(), TopicSeekResult::partitions))),
-                    "");
-            if (confirmation.isDryRun()) {
-                return CompletableFuture.completedFuture(Planned.of(results, confirmation.successor(plan)));
-            }
-            confirmation.require(plan);
-            return seekInTurn(IntStream.range(0, requests.size())
-                            .mapToObj(i -> confirmation.plan().isPresent()
-                                    ? requests.get(i).asPlanned(results.get(i).partitions())
-                                    : requests.get(i))
-                            .toList())
-                    .thenApply(Planned::done);
-        });
+                            results.stream().map(each -> each.topic().topic().id()));
+                    return planner.ofSeek(group, results)
+                            .thenApply(effects -> Planned.of(results, Plan.of(subject, effects, "")));
+                }),
+                planned -> planned.map(results -> seekInTurn(IntStream.range(0, requests.size())
+                                .mapToObj(i ->
+                                        requests.get(i).asPlanned(results.get(i).partitions()))
+                                .toList()))
+                        .orElseGet(() -> seekInTurn(requests.size() == 1 ? List.of() : dryRuns)
+                                .thenCompose(possible -> seekInTurn(requests))));
     }
 
     private CompletableFuture<List<TopicSeekResult>> seekInTurn(List<SeekRequest> requests) {
@@ -299,14 +316,17 @@ public final class PlanSession {
             Confirmation confirmation,
             Function<PurgeOptions, CompletableFuture<Purged>> purge) {
         Optional<String> bound = confirmation.bound();
-        Function<Purged, Planned<Purged>> withPlan = purged -> Planned.of(
-                purged,
-                Plan.of(Stream.of("purge", isOfTopic, name), planner.ofPurge(purged, isOfTopic), purged.plan()));
+        BiFunction<Purged, List<Effect>, Planned<Purged>> withPlan = (purged, effects) ->
+                Planned.of(purged, Plan.of(Stream.of("purge", isOfTopic, name), effects, purged.plan()));
         return run(
                         confirmation,
-                        () -> purge.apply(new PurgeOptions(true, bound)).thenApply(withPlan),
+                        () -> purge.apply(new PurgeOptions(true, bound))
+                                .thenCompose(found -> planner.ofPurge(found, isOfTopic)
+                                        .thenApply(effects -> withPlan.apply(found, effects))),
                         planned -> purge.apply(new PurgeOptions(false, planned.map(Purged::plan))))
-                .thenApply(planned -> planned.plan().isPresent() ? planned : withPlan.apply(planned.result()));
+                .thenApply(done -> done.plan().isPresent()
+                        ? done
+                        : withPlan.apply(done.result(), planner.ofFinishedPurge(done.result(), isOfTopic)));
     }
 
     public CompletableFuture<Planned<List<IdleGroup>>> pruneGroups(

@@ -8,6 +8,7 @@ import io.mq.core.backlog.BacklogProgress.Finished;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.group.Groups;
 import io.mq.core.command.queue.RestoreQueueCommand.OffsetRange;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -100,6 +101,36 @@ public final class QueueSession {
      * topic, provided that the request sets no filter.
      */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change, List<String> topics) {
+        requireMayAlter(group, change, topics);
+        return alterGroup(group, change, topics, () -> session.groupAccess().requireAlterNotDenied(group));
+    }
+
+    /** Like {@link #alterGroup}, but never changes an existing group. Concurrent calls with equal settings all succeed. */
+    public CompletableFuture<GroupSettings> createGroup(
+            String group, GroupSettings.Change change, List<String> topics) {
+        requireMayAlter(group, change, topics);
+        return broker.groups()
+                .requireMissing(group)
+                .thenCompose(missing -> alterGroup(group, change, topics, () -> {
+                    throw Groups.alreadyExists(group);
+                }));
+    }
+
+    /** Fails as {@link #alterGroup} would, or if the group is missing. Returns the new settings, but stores nothing. */
+    CompletableFuture<GroupSettings> validateChange(String group, GroupSettings.Change change, List<String> topics) {
+        requireMayAlter(group, change, topics);
+        GroupAccess access = session.groupAccess();
+        return broker.caughtUp()
+                .thenCompose(done -> broker.groups().requireExisting(group, "create it without a dry run or a plan"))
+                .thenCompose(exists -> {
+                    access.requireAlterable(group, change, topics);
+                    return broker.groups()
+                            .configurer()
+                            .validate(group, change, topics, () -> access.requireAlterNotDenied(group));
+                });
+    }
+
+    private void requireMayAlter(String group, GroupSettings.Change change, List<String> topics) {
         boolean maySeek = authorizer.allows(Operation.SEEK, Kind.GROUP, group);
         if (!maySeek) {
             authorizer.require(Operation.CONSUME, Kind.GROUP, group);
@@ -111,7 +142,10 @@ public final class QueueSession {
                 authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
             }
         }
-        Runnable changeCheck = () -> session.groupAccess().requireAlterNotDenied(group);
+    }
+
+    private CompletableFuture<GroupSettings> alterGroup(
+            String group, GroupSettings.Change change, List<String> topics, Runnable changeCheck) {
         return session.groupAccess()
                 .whenAlterable(
                         group,

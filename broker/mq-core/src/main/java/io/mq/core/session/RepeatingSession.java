@@ -34,12 +34,17 @@ public final class RepeatingSession {
 
     /** Creates or changes a schedule, and makes the caller its owner. */
     public CompletableFuture<Declared> declare(ScheduleRequest request) {
+        return declare(request, false);
+    }
+
+    /** @param mustBeNew whether to fail instead of changing an existing schedule */
+    public CompletableFuture<Declared> declare(ScheduleRequest request, boolean mustBeNew) {
         requirePublish("declare", request.topic());
         return change(
                 "declare",
                 request.topic(),
                 request.name(),
-                () -> schedules.declare(request, ScheduleOwners.of(authorizer, policy)));
+                () -> schedules.declare(request, ScheduleOwners.of(authorizer, policy), mustBeNew));
     }
 
     /** The result has the message if the caller may consume the topic, or is the owner and may publish to it. */

@@ -1,7 +1,12 @@
 package io.mq.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.RecordBatch;
+import io.mq.batch.Records;
+import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
@@ -14,8 +19,14 @@ import io.mq.core.plan.Confirmation;
 import io.mq.core.plan.Effect;
 import io.mq.core.plan.Plan;
 import io.mq.core.plan.Planned;
+import io.mq.core.state.log.LogGap;
+import io.mq.core.state.part.FeatureLevel;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -180,7 +191,7 @@ class PlanSessionTest extends SessionFixture {
     }
 
     @Test
-    void seekSkipsNoMoreThanItsPlanAndPassesNoOffsetsOffAsMessages() {
+    void seekSkipsNoMoreThanItsPlan() {
         publish(3);
         commit("g", 1);
         Action skip = seek("g", StartPosition.LATEST);
@@ -192,12 +203,176 @@ class PlanSessionTest extends SessionFixture {
         assertThat(admin.describeGroup("g").lag()).isEqualTo(3);
         skip.confirm(next);
         assertThat(admin.describeGroup("g").lag()).isZero();
+    }
 
+    private void publishKeys(String... keys) {
+        for (String key : keys) {
+            fixture.broker()
+                    .publisher()
+                    .publish(BrokerFixture.request("news", Records.record(key, "m")))
+                    .join();
+        }
+    }
+
+    private static Action filter(Session caller, String group, String filter) {
+        Change change = Change.NONE.with(GroupSetting.FILTER, filter);
+        return confirmation -> caller.plans().alterGroup(group, change, List.of(), false, confirmation);
+    }
+
+    @Test
+    void filteredLogGroupCountsOnlyItsMessages() {
+        publishKeys("a", "b", "b", "a", "b", "a");
+        commit("g", 3);
+        filter(admin, "g", "key = 'a'").apply(Confirmation.NONE).join();
+        Action purge = confirmation ->
+                admin.plans().purgeTopic("news", OptionalInt.empty(), new StartPosition.AtOffset(5), confirmation);
+        Action delete = confirmation -> admin.plans().deleteGroup("g", confirmation);
+
+        assertThat(texts(seek("g", StartPosition.EARLIEST).plan())).containsExactly("Group 'g' reads 1 message again.");
+        assertThat(seek("g", new StartPosition.AtOffset(1)).plan().effects()).isEmpty();
+        assertThat(texts(purge.plan())).containsExactly("Deletes 5 messages.", "Group 'g' loses 1 unread message.");
+        assertThat(texts(delete.plan())).endsWith("Group 'g' loses 2 unread messages.");
+        assertThat(texts(deleteNews.plan())).endsWith("Group 'g' loses 2 unread messages.");
+        fixture.passTime(Duration.ofHours(2));
+        assertThat(texts(alter(TopicSetting.RETENTION, Duration.ofHours(1)).plan()))
+                .endsWith("Group 'g' loses 2 unread messages.");
+
+        Action skip = seek("g", StartPosition.LATEST);
+        Plan plan = skip.plan();
+        assertThat(texts(plan)).containsExactly("Group 'g' skips 2 unread messages.");
+        publishKeys("b");
+        skip.confirm(plan);
+    }
+
+    @Test
+    void filteredQueueGroupCountsOnlyItsJobs() {
+        publishKeys("b", "a", "c");
         admin.queues()
-                .changeGroup("g", Change.NONE.with(GroupSetting.FILTER, "a = 'b'"), List.of())
+                .alterGroup("w", Change.NONE.with(GroupSetting.RATE_LIMIT, 0.0), List.of("news"))
                 .join();
-        assertThat(texts(seek("g", StartPosition.EARLIEST).plan()))
-                .containsExactly("Group 'g' reads whatever its filter matches among 4 messages again.");
+        filter(admin, "w", "key <> 'b'").apply(Confirmation.NONE).join();
+        assertThat(receive(admin, "news", Duration.ofSeconds(30))).hasSize(1);
+        publishKeys("b", "d");
+
+        assertThat(texts(seek("w", StartPosition.LATEST).plan())).containsExactly("Group 'w' skips 3 unsettled jobs.");
+        assertThat(texts(filter(admin, "w", "key = 'c'").plan())).startsWith("Group 'w' loses 2 unsettled jobs.");
+
+        seek("w", StartPosition.LATEST).apply(Confirmation.NONE).join();
+        assertThat(texts(seek("w", StartPosition.EARLIEST).plan()))
+                .containsExactly("Group 'w' runs 3 finished jobs again.");
+    }
+
+    @Test
+    void expiredMessagesAreNotCounted() {
+        alter(TopicSetting.TTL, Duration.ofHours(1)).apply(Confirmation.NONE).join();
+        publish(2);
+        fixture.passTime(Duration.ofHours(2));
+        publish(1);
+        commit("g", 3);
+
+        assertThat(texts(seek("g", StartPosition.EARLIEST).plan())).containsExactly("Group 'g' reads 1 message again.");
+    }
+
+    @Test
+    void offsetsAreCountedBeyondTheScanAndForACallerWhoMayNotConsume() {
+        publishKeys("a", "b", "b");
+        commit("g", 0);
+        filter(admin, "g", "key = 'a'").apply(Confirmation.NONE).join();
+        Session kim = user("kim");
+        allow("kim", "delete topic:news");
+        allow("kim", "describe group:g");
+        Action delete = confirmation -> kim.plans().deleteTopic("news", confirmation);
+        String bound =
+                "Group 'g' loses up to %s unread messages. This includes offsets whose messages were not examined.";
+        assertThat(texts(delete.plan())).endsWith(bound.formatted(3));
+
+        // The scan takes 131,008 of the 140,003 messages, and finds that 131,007 do not match.
+        for (int i = 0; i < 14; i++) {
+            RecordBatch batch = RecordBatch.of(Collections.nCopies(10_000, Records.record("b", "")));
+            admin.publishBatch("news", OptionalInt.of(0), batch, Optional.empty())
+                    .join();
+        }
+        assertThat(texts(deleteNews.plan())).endsWith(bound.formatted("8,996"));
+    }
+
+    @Test
+    void newFilterCountsWhatItDropsAndNeedsThePermissionsOfTheChange() {
+        publishKeys("a", "b", "c");
+        commit("g", 0);
+        filter(admin, "g", "key <> 'c'").apply(Confirmation.NONE).join();
+        assertThat(filter(admin, "g", "key <> 'd'").plan().effects()).isEmpty();
+        assertRefused(Reason.GROUP_NOT_FOUND, filter(admin, "typo", "key = 'a'")::plan);
+        assertRefused(Reason.INVALID_FIELD, filter(admin, "g", "key = a")::plan);
+        Session kim = user("kim");
+        allow("kim", "seek group:g");
+        allow("kim", "describe topic:news");
+        Action narrow = filter(kim, "g", "key = 'a'");
+        assertRefused(Reason.PERMISSION_DENIED, narrow::plan);
+        allow("kim", "consume topic:news");
+
+        Plan plan = narrow.plan();
+        assertThat(texts(plan)).startsWith("Group 'g' loses 1 unread message.");
+        assertThat(fixture.broker().accessEntries().policy().filterScope("g")).isEmpty();
+        publishKeys("b");
+        Plan next = narrow.refusalOf(plan);
+        assertThat(admin.describeGroup("g").settings().filter()).isEqualTo("key <> 'c'");
+
+        narrow.confirm(next);
+        assertThat(admin.describeGroup("g").settings().filter()).isEqualTo("key = 'a'");
+    }
+
+    @Test
+    void shredHasItsOwnPlanWhichChangesNoKey() throws IOException {
+        Action shred = confirmation -> admin.plans().shredTopic("news", confirmation);
+        assertThatThrownBy(shred::plan).hasMessageContaining("not encrypted");
+        fixture.set("mq.encryption.master-key", "01".repeat(32) + ",spare " + "02".repeat(32));
+        fixture.restart();
+        openSessions();
+        publish(1);
+        Plan plan = await().ignoreExceptions().until(shred::plan, any -> true);
+        assertThat(texts(plan))
+                .startsWith("Deletes topic 'news'.", "Deletes 1 message.")
+                .last()
+                .asString()
+                .contains("spare master key");
+
+        shred.refusalOf(deleteNews.plan());
+        publish(1);
+        shred.confirm(shred.refusalOf(plan));
+
+        assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.describeTopic("news"));
+        assertThat(auditEvents)
+                .filteredOn(event -> event.action().equals("shred"))
+                .hasSize(1);
+    }
+
+    private void loseOffsets(long start, long end) throws IOException {
+        LogGap gap = new LogGap(admin.describeTopic("news").topic().partition(0), start, end);
+        fixture.restartWith(image -> {
+            Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
+            LogGap.replaceAll(numbers, List.of(gap));
+            return image.with(FeatureLevel.NUMBERS, numbers);
+        });
+        openSessions();
+    }
+
+    @Test
+    void onlyTheGapsOfThePlanAreAccepted() throws IOException {
+        publishKeys("a", "b", "c", "d");
+        alter(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT)
+                .apply(Confirmation.NONE)
+                .join();
+        loseOffsets(1, 2);
+        Action accept = confirmation -> admin.plans().acceptGaps("news", confirmation);
+        Plan plan = accept.plan();
+        assertThat(texts(plan)).singleElement().asString().contains("1 lost offset,");
+
+        loseOffsets(2, 3);
+        Plan next = accept.refusalOf(plan);
+        assertThat(fixture.broker().gaps().problems()).hasSize(1);
+
+        accept.confirm(next);
+        assertThat(fixture.broker().gaps().problems()).isEmpty();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.mq.cli.shell.Json;
 import io.mq.cli.shell.Units;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -282,8 +283,20 @@ public record GroupCommand(CliInvocation call) {
         Route group = Route.of("groups", name);
         // Check the group type first, because the PUT would irreversibly convert an existing log group to a queue
         // group.
-        call.rest().find(group).ifPresent(known -> requireKind(name, known, settings.isForQueue()));
-        call.done(call.rest().send("PUT", group, settings.toJson()), "Group '" + name + "' is set up.");
+        Optional<Json> existing = call.rest().find(group);
+        existing.ifPresent(known -> requireKind(name, known, settings.isForQueue()));
+        Json result = existing.isPresent()
+                ? change("PUT", name, settings)
+                : call.rest().send("PUT", group, settings.toJson());
+        call.done(result, "Group '" + name + "' is set up.");
+    }
+
+    /** Of all settings, only a filter drops messages. */
+    private Json change(String method, String name, Settings settings) {
+        Route group = Route.of("groups", name);
+        return settings.filter == null
+                ? call.rest().send(method, group, settings.toJson())
+                : new PlannedChange(call, method, group, settings.toJson()).run("Change group '" + name + "'");
     }
 
     private static void requireKind(String name, Json known, boolean isQueueWanted) {
@@ -304,14 +317,21 @@ public record GroupCommand(CliInvocation call) {
             name = "alter",
             aliases = {"edit", "update"},
             description = "Change settings. Omitted settings keep their values.")
-    void alter(@Parameters(paramLabel = "GROUP") String name, @Mixin Settings settings) {
+    void alter(
+            @Parameters(paramLabel = "GROUP") String name,
+            @Mixin Settings settings,
+            @Option(names = "--dry-run", description = "Show the effects, and change nothing.") boolean isDryRun) {
         OptionValues.require(!settings.toJson().names().isEmpty(), "specify what to change, such as --max-attempts 3");
         Route group = Route.of("groups", name);
+        if (isDryRun) {
+            new PlannedChange(call, "PATCH", group, settings.toJson()).reportDryRun();
+            return;
+        }
         if (settings.isQueue || settings.topics != null) {
             // With either of these, the PATCH declares the group, and would create one for a mistyped name.
             call.rest().get(group);
         }
-        call.done(call.rest().send("PATCH", group, settings.toJson()), "Changed group '" + name + "'.");
+        call.done(change("PATCH", name, settings), "Changed group '" + name + "'.");
     }
 
     @Command(name = "pause", description = "Stop deliveries. Consumers stay connected and finish what they hold.")
@@ -468,11 +488,17 @@ public record GroupCommand(CliInvocation call) {
     }
 
     @Command(name = "skip", description = "Drop messages from a queue group, unless they are leased to a worker.")
-    void skip(@Mixin QueueOptions queue, @Mixin SelectedMessages named) {
-        Route route = queue.route(call).below("skip");
-        call.confirm("Skip %s of group '%s'".formatted(Units.count(named.count(), "message"), queue.group()));
+    void skip(
+            @Mixin QueueOptions queue,
+            @Mixin SelectedMessages named,
+            @Option(names = "--dry-run", description = "Show the effects, and change nothing.") boolean isDryRun) {
+        PlannedChange skip = new PlannedChange(call, "POST", queue.route(call).below("skip"), named.toJson());
+        if (isDryRun) {
+            skip.reportDryRun();
+            return;
+        }
         report(
-                call.rest().send("POST", route, named.toJson()),
+                skip.run("Skip messages of group '" + queue.group() + "'"),
                 "Skipped",
                 named,
                 "leased, settled, not reached yet or inside a damaged range");

@@ -124,6 +124,22 @@ public final class Groups {
         });
     }
 
+    public CompletableFuture<Void> requireMissing(String group) {
+        requireValidName(group);
+        return shards.caughtUp().thenRun(() -> {
+            if (exists(group)) {
+                throw alreadyExists(group);
+            }
+        });
+    }
+
+    public static BrokerException alreadyExists(String group) {
+        return BrokerException.of(
+                Reason.GROUP_EXISTS,
+                "consumer group '%s' already exists; choose another name".formatted(group),
+                Map.of("consumer_group", group));
+    }
+
     private boolean exists(String group) {
         return state.hasGroup(group) || subscriptions.hasMembers(group);
     }

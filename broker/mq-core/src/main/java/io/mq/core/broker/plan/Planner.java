@@ -3,10 +3,12 @@ package io.mq.core.broker.plan;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Loss;
 import io.mq.core.backlog.Status;
+import io.mq.core.broker.group.TopicSeekResult;
+import io.mq.core.broker.plan.PlanScan.Surplus;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicDescription;
-import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.delivery.DeliveryContext;
+import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
@@ -19,10 +21,11 @@ import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Predicts the effects of destructive actions from this node's state, which the caller must have brought up to date.
@@ -34,19 +37,41 @@ public final class Planner {
     private final Shards shards;
     private final StateView state;
     private final DeliveryContext context;
+    private final Predicate<String> isGroupVisible;
+    private final Predicate<String> isTopicReadable;
 
     public Planner(Shards shards, DeliveryContext context) {
+        this(shards, context, group -> false, topic -> false);
+    }
+
+    private Planner(
+            Shards shards,
+            DeliveryContext context,
+            Predicate<String> isGroupVisible,
+            Predicate<String> isTopicReadable) {
         this.shards = shards;
         this.state = shards.state();
         this.context = context;
+        this.isGroupVisible = isGroupVisible;
+        this.isTopicReadable = isTopicReadable;
     }
 
-    public CompletableFuture<List<Effect>> ofDeletion(TopicDescription description, Predicate<String> isGroupVisible) {
+    /** Returns a planner that names the groups that a caller may see, and examines the topics that they may consume. */
+    public Planner forCaller(Predicate<String> seesGroup, Predicate<String> consumesTopic) {
+        return new Planner(shards, context, seesGroup, consumesTopic);
+    }
+
+    private PlanScan newScan() {
+        return new PlanScan(state, context, isTopicReadable);
+    }
+
+    public CompletableFuture<List<Effect>> ofDeletion(TopicDescription description) {
         Topic topic = description.topic();
         boolean isCompacted = topic.config().isCompacted();
         return compute(() -> {
             GroupLosses losses = new GroupLosses(state);
-            readersOf(state, topic).forEach(group -> losses.add(group, lossOfAll(group, topic)));
+            PlanScan scan = newScan();
+            readersOf(state, topic).forEach(group -> addAll(group, topic, scan, losses));
             for (int i = 0; i < topic.partitions(); i++) {
                 addDeadLetters(state, topic, topic.partition(i), Long.MAX_VALUE, losses);
             }
@@ -56,7 +81,7 @@ public final class Planner {
                     deletes(description.messages(), isCompacted),
                     Effect.of(Kind.SCHEDULED, description.scheduled(), "scheduled message", "Deletes {}."),
                     Effect.of(Kind.SCHEDULES, schedules, "repeating schedule", "Deletes {}.")));
-            effects.addAll(losses.effects(isGroupVisible, isCompacted));
+            effects.addAll(losses.effects(isGroupVisible));
             return effects;
         });
     }
@@ -78,33 +103,30 @@ public final class Planner {
     private CompletableFuture<List<Effect>> ofDeletion(List<String> groups, Effect deletion) {
         return compute(() -> {
             GroupLosses losses = new GroupLosses(state);
-            boolean isCompacted = false;
+            PlanScan scan = newScan();
             for (String group : groups) {
-                for (Topic topic : state.topicsOf(group)) {
-                    losses.add(group, lossOfAll(group, topic));
-                    isCompacted |= topic.config().isCompacted();
-                }
+                state.topicsOf(group).forEach(topic -> addAll(group, topic, scan, losses));
             }
             List<Effect> effects = new ArrayList<>(List.of(deletion));
-            effects.addAll(losses.effects(any -> true, isCompacted));
+            effects.addAll(losses.effects(any -> true));
             return effects;
         });
     }
 
-    public CompletableFuture<List<Effect>> ofChange(
-            TopicDescription description, TopicConfig change, Predicate<String> isGroupVisible) {
+    public CompletableFuture<List<Effect>> ofChange(TopicDescription description, TopicConfig change) {
         Topic topic = description.topic();
         return compute(() -> new SettingEffects(
                         state,
+                        newScan(),
                         topic,
                         change,
                         description.defaults(),
                         context.clock().instant()))
-                .thenCompose(effects -> context.downloads()
-                        .retry(() -> compute(() -> read(effects, isGroupVisible)), effects::partitionsDone));
+                .thenCompose(effects ->
+                        context.downloads().retry(() -> compute(() -> read(effects)), effects::partitionsDone));
     }
 
-    private List<Effect> read(SettingEffects effects, Predicate<String> isGroupVisible) {
+    private List<Effect> read(SettingEffects effects) {
         try {
             return effects.compute(isGroupVisible);
         } catch (IOException e) {
@@ -112,19 +134,59 @@ public final class Planner {
         }
     }
 
-    public List<Effect> ofSeek(String group, Map<Topic, List<Sought>> dryRuns) {
-        return SeekEffects.of(state, group, dryRuns);
+    /** Has no effects if the new filter drops none of the messages that the group would receive now. */
+    public CompletableFuture<List<Effect>> ofFilter(String group, Filter filter) {
+        if (filter.isAll() || filter.equals(state.filter(group))) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return compute(() -> {
+            GroupLosses losses = new GroupLosses(state);
+            PlanScan scan = newScan();
+            for (Topic topic : state.topicsOf(group)) {
+                for (int i = 0; i < topic.partitions(); i++) {
+                    PartitionId id = topic.partition(i);
+                    long end = state.requireLog(topic, id).end();
+                    long open = lossBefore(state, group, topic, id, end).unread();
+                    losses.add(group, Loss.ofUnread(0, open), scan.ofNewFilter(group, topic, id, end, open, filter));
+                }
+            }
+            List<Effect> effects = new ArrayList<>(losses.effects(any -> true));
+            effects.add(new Effect(
+                    Kind.NOTE, 1, "The new filter drops what it does not match. Only a seek brings that back."));
+            return effects;
+        });
+    }
+
+    public CompletableFuture<List<Effect>> ofSeek(String group, List<TopicSeekResult> dryRuns) {
+        return compute(() -> SeekEffects.of(state, newScan(), group, dryRuns));
     }
 
     /** @param isOfTopic whether the purge deletes from a topic, and not only from a group */
-    public List<Effect> ofPurge(Purged purged, boolean isOfTopic) {
+    public CompletableFuture<List<Effect>> ofPurge(Purged dryRun, boolean isOfTopic) {
+        return compute(() -> ofPurge(dryRun, isOfTopic, newScan()));
+    }
+
+    /** Like {@link #ofPurge(Purged, boolean)}, for a purge whose messages can no longer be examined. */
+    public List<Effect> ofFinishedPurge(Purged purged, boolean isOfTopic) {
+        return ofPurge(purged, isOfTopic, new PlanScan(state, context, topic -> false));
+    }
+
+    private List<Effect> ofPurge(Purged purged, boolean isOfTopic, PlanScan scan) {
         boolean isCompacted = purged.partitions().stream()
                 .anyMatch(each -> each.topic().config().isCompacted());
         GroupLosses losses = new GroupLosses(state);
-        purged.groups().forEach(group -> losses.add(group.name(), group.loss()));
+        for (Purged.Group group : purged.groups()) {
+            Set<Integer> read =
+                    state.topicsOf(group.name()).stream().map(Topic::id).collect(Collectors.toSet());
+            Surplus surplus = purged.partitions().stream()
+                    .filter(each -> read.contains(each.topic().id()))
+                    .map(each -> scan.ofUnread(group.name(), each.topic(), each.id(), each.before()))
+                    .reduce(Surplus.NONE, Surplus::plus);
+            losses.add(group.name(), group.loss(), surplus);
+        }
         List<Effect> effects = new ArrayList<>();
         effects.add(deletes(isOfTopic ? purged.messages() : 0, isCompacted));
-        effects.addAll(losses.effects(any -> true, isCompacted));
+        effects.addAll(losses.effects(any -> true));
         effects.add(GroupLosses.hidden(purged.hiddenGroups()));
         effects.add(Effect.of(Kind.NOTE, purged.scheduled(), "scheduled message", "Keeps {}."));
         return effects;
@@ -134,9 +196,8 @@ public final class Planner {
         return CompletableFuture.supplyAsync(work, context::execute);
     }
 
-    /** Returns all that a group has in a topic. */
-    private Loss lossOfAll(String group, Topic topic) {
-        Loss loss = Loss.NONE;
+    /** Adds all that a group has in a topic. */
+    private void addAll(String group, Topic topic, PlanScan scan, GroupLosses losses) {
         for (int i = 0; i < topic.partitions(); i++) {
             PartitionId id = topic.partition(i);
             long dead = state.storedBacklog(group, topic, i)
@@ -144,9 +205,9 @@ public final class Planner {
                             + backlog.countMessages(Status.DEAD_LETTERED))
                     .orElse(0L);
             long end = state.requireLog(topic, id).end();
-            loss = loss.plus(lossBefore(state, group, topic, id, end)).plus(new Loss(0, 0, 0, 0, dead));
+            Loss loss = lossBefore(state, group, topic, id, end).plus(new Loss(0, 0, 0, 0, dead));
+            losses.add(group, loss, scan.ofUnread(group, topic, id, end));
         }
-        return loss;
     }
 
     /** Returns the messages before an offset that a group has yet to commit or settle. */

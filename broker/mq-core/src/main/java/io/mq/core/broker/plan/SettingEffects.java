@@ -28,6 +28,7 @@ import java.util.function.Predicate;
 final class SettingEffects {
 
     private final StateView state;
+    private final PlanScan scan;
     private final Topic topic;
     private final TopicConfig before;
     private final TopicConfig after;
@@ -41,8 +42,10 @@ final class SettingEffects {
     private long stored;
     private long deleted;
 
-    SettingEffects(StateView state, Topic topic, TopicConfig change, TopicDefaults defaults, Instant now) {
+    SettingEffects(
+            StateView state, PlanScan scan, Topic topic, TopicConfig change, TopicDefaults defaults, Instant now) {
         this.state = state;
+        this.scan = scan;
         this.topic = topic;
         Topic altered = topic.with(topic.partitions(), topic.config().with(change));
         this.changed = altered;
@@ -81,7 +84,7 @@ final class SettingEffects {
         }
         effects.add(Effect.of(
                 Kind.MESSAGES, deleted, "message", before.isCompacted() ? "Deletes up to {} now." : "Deletes {} now."));
-        effects.addAll(losses.effects(isGroupVisible, before.isCompacted()));
+        effects.addAll(losses.effects(isGroupVisible));
         return stored == 0 ? List.of() : effects;
     }
 
@@ -164,7 +167,11 @@ final class SettingEffects {
             Loss byRetention = Planner.lossBefore(state, group, topic, id, start);
             long unstarted = byRetention.unread() - byRetention.leased() - byRetention.delayed() - byRetention.parked();
             Loss byTtl = Planner.lossBefore(state, group, topic, id, firstAlive);
-            losses.add(group, byTtl.unread() > unstarted ? byTtl : Loss.ofUnread(0, unstarted));
+            boolean isByTtl = byTtl.unread() > unstarted;
+            losses.add(
+                    group,
+                    isByTtl ? byTtl : Loss.ofUnread(0, unstarted),
+                    scan.ofUnread(group, topic, id, isByTtl ? firstAlive : start));
         }
         Planner.addDeadLetters(state, topic, id, start, losses);
     }

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -46,7 +46,9 @@ public final class Schedules {
     private final ScheduleRunner runner;
     private final InstantSource clock;
     private final BrokerThreads threads;
-    private final AtomicInteger unfinishedPuts = new AtomicInteger();
+
+    /** The number of submitted definitions of each schedule that are not durable yet. */
+    private final Map<ScheduleKey, Integer> unfinishedPuts = new ConcurrentHashMap<>();
 
     private record Listed(Topic topic, StoredSchedule stored) {
         /** A comma sorts before every character of a name. */
@@ -77,6 +79,11 @@ public final class Schedules {
 
     /** Creates a schedule, or changes it if it differs from the request or has another owner. */
     public CompletableFuture<Declared> declare(ScheduleRequest request, ScheduleOwner owner) {
+        return declare(request, owner, false);
+    }
+
+    /** @param mustBeNew whether to fail if the schedule exists, or is being created */
+    public CompletableFuture<Declared> declare(ScheduleRequest request, ScheduleOwner owner, boolean mustBeNew) {
         Record message = Templates.normalize(request.message());
         return withKey(request.topic(), request.name(), (topic, key) -> {
             var unused = SchedulePlan.recurrenceOf(request.timing());
@@ -88,36 +95,53 @@ public final class Schedules {
                 Recurrence.requireUnambiguous(cron);
             }
             templates.requirePublishable(topic, key.name(), message, clock.millis());
-            boolean isUnchanged = stored.filter(present -> present.timing().equals(request.timing())
-                            && present.missed() == request.missed()
-                            && present.owner().equals(owner)
-                            && templates.hasMessage(present, message))
-                    .isPresent();
+            boolean isUnchanged = !mustBeNew
+                    && stored.filter(present -> present.timing().equals(request.timing())
+                                    && present.missed() == request.missed()
+                                    && present.owner().equals(owner)
+                                    && templates.hasMessage(present, message))
+                            .isPresent();
             CompletableFuture<Outcome> outcome = isUnchanged
                     ? whenDurable().thenApply(done -> Outcome.UNCHANGED)
-                    : put(new Schedule(
-                            key,
-                            request.timing(),
-                            request.missed(),
-                            owner,
-                            templates.storable(topic, message).detached(0).bytes()));
+                    : put(
+                            topic,
+                            mustBeNew,
+                            new Schedule(
+                                    key,
+                                    request.timing(),
+                                    request.missed(),
+                                    owner,
+                                    templates
+                                            .storable(topic, message)
+                                            .detached(0)
+                                            .bytes()));
             return outcome.thenApplyAsync(result -> new Declared(describe(topic, key), result), threads.delivery());
         });
     }
 
     /** A single node applies a command before its fsync. */
     private CompletableFuture<?> whenDurable() {
-        return unfinishedPuts.get() == 0 && shards.catalog().journal().isHealthy()
+        return unfinishedPuts.isEmpty() && shards.catalog().journal().isHealthy()
                 ? CompletableFuture.completedFuture(null)
                 : shards.catalog().barriers().pass();
     }
 
-    private CompletableFuture<Outcome> put(Schedule schedule) {
-        unfinishedPuts.incrementAndGet();
+    private CompletableFuture<Outcome> put(Topic topic, boolean mustBeNew, Schedule schedule) {
+        unfinishedPuts.compute(schedule.key(), (key, others) -> {
+            if (mustBeNew && (others != null || state.find(key).isPresent())) {
+                throw BrokerException.of(
+                        Reason.SCHEDULE_EXISTS,
+                        "topic '%s' already has a schedule '%s'; choose another name, or delete that schedule"
+                                .formatted(topic.name(), key.name()),
+                        Map.of("topic", topic.name(), "name", key.name()));
+            }
+            return others == null ? 1 : others + 1;
+        });
         return shards.catalog()
                 .journal()
                 .submit(new PutScheduleCommand(clock.millis(), schedule))
-                .whenComplete((isNew, failure) -> unfinishedPuts.decrementAndGet())
+                .whenComplete((isNew, failure) ->
+                        unfinishedPuts.computeIfPresent(schedule.key(), (key, count) -> count == 1 ? null : count - 1))
                 .thenApply(isNew -> isNew ? Outcome.CREATED : Outcome.UPDATED);
     }
 
