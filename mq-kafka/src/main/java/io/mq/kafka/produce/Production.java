@@ -209,6 +209,9 @@ final class Production {
         private long convertedBytes;
         private LedPartition partition;
 
+        /** Null until the batch's header has been read. */
+        private ProducedBatch produced;
+
         /** The batch's position, if its producer is idempotent and the partition may not know it. Otherwise null. */
         private Position first;
 
@@ -239,7 +242,7 @@ final class Production {
         private Optional<RecordBatch> convert(int bytesMax) {
             requireAcceptable();
             Optional<ProducedBatch> cut = cutError.flatMap(error -> ProducedBatch.findCut(sent.records()));
-            ProducedBatch produced = cut.orElseGet(() -> ProducedBatch.of(sent.records(), call.version()));
+            produced = cut.orElseGet(() -> ProducedBatch.of(sent.records(), call.version()));
             boolean isIdempotent = produced.producerId() != 0;
             // A large batch is converted twice.
             if (isIdempotent && position == null) {
@@ -252,6 +255,10 @@ final class Production {
                 first = null;
             } else if (isIdempotent) {
                 firstBatches.requireMayStart(name, first);
+            }
+            if (cut.isPresent() && produced.sizeInBytes() <= session.limits().batchBytesMax()) {
+                throw BrokerException.of(
+                        Reason.BROKER_BUSY, "the request's other batches left no room for this one; send it again");
             }
             if (cut.isPresent()) {
                 throw cutError.orElseThrow();
@@ -326,20 +333,28 @@ final class Production {
                 cause = new NotEnoughReplicasException(cause.getMessage());
             }
             ApiError error = KafkaErrors.of(cause);
+            if (error.is(Errors.MESSAGE_TOO_LARGE)) {
+                // librdkafka shows only the code, which does not tell the topic's limit from the node's.
+                oversized.log(ClientText.describe(call), ClientText.quoted(name.topic()), error.message());
+                error = resistsSplitting() ? new ApiError(Errors.RECORD_LIST_TOO_LARGE, error.message()) : error;
+            }
             result.setErrorCode(error.error().code())
                     .setErrorMessage(error.message())
                     .setRecordErrors(records)
                     .setBaseOffset(ProduceResponse.INVALID_OFFSET);
-            if (error.is(Errors.MESSAGE_TOO_LARGE)) {
-                // librdkafka shows only the code, which does not tell the topic's limit from the node's.
-                oversized.log(ClientText.describe(call), ClientText.quoted(name.topic()), error.message());
-            }
             protectOrder(cause);
             if (error.is(Errors.TOPIC_AUTHORIZATION_FAILED)
                     && cause instanceof BrokerException denial
                     && broker.refusals().isInDoubt(denial)) {
                 confirm(denial);
             }
+        }
+
+        private boolean resistsSplitting() {
+            return produced != null
+                    && produced.count() > 1
+                    && Login.of(call).isJavaClient()
+                    && call.state(OversizedBatches.class, OversizedBatches::new).add(produced.checksum());
         }
 
         /** Makes the error retriable if this node may have lacked the latest access rules. */

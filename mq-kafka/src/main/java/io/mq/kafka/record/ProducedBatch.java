@@ -22,8 +22,10 @@ public final class ProducedBatch {
 
     private final DefaultRecordBatch batch;
     private final ByteBuffer body;
+    private final int sizeInBytes;
 
-    private ProducedBatch(DefaultRecordBatch batch, ByteBuffer body) {
+    private ProducedBatch(DefaultRecordBatch batch, ByteBuffer body, int sizeInBytes) {
+        this.sizeInBytes = sizeInBytes;
         this.batch = batch;
         this.body = body;
     }
@@ -45,13 +47,15 @@ public final class ProducedBatch {
             requireValidHeader(batch);
             int headerBytes = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
             return new ProducedBatch(
-                    batch, records.buffer().slice().slice(headerBytes, batch.sizeInBytes() - headerBytes));
+                    batch,
+                    records.buffer().slice().slice(headerBytes, batch.sizeInBytes() - headerBytes),
+                    batch.sizeInBytes());
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new InvalidRecordException("the batch header is malformed: " + e.getMessage(), e);
         }
     }
 
-    /** Returns a batch that has nothing but a header, of which only the producer and the sequence number may be read. */
+    /** Returns a batch that has nothing but a header, whose records must not be read. */
     public static Optional<ProducedBatch> findCut(BaseRecords sent) {
         int headerBytes = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
         if (!(sent instanceof MemoryRecords records) || records.sizeInBytes() != headerBytes) {
@@ -59,11 +63,12 @@ public final class ProducedBatch {
         }
         ByteBuffer header =
                 ByteBuffer.allocate(headerBytes).put(records.buffer()).flip();
+        int sentBytes = Records.LOG_OVERHEAD + header.getInt(Records.SIZE_OFFSET);
         header.putInt(Records.SIZE_OFFSET, headerBytes - Records.LOG_OVERHEAD);
         return header.get(Records.MAGIC_OFFSET) == DefaultRecordBatch.CURRENT_MAGIC_VALUE
                         && MemoryRecords.readableRecords(header).batchIterator().next()
                                 instanceof DefaultRecordBatch batch
-                ? Optional.of(new ProducedBatch(batch, ByteBuffer.allocate(0)))
+                ? Optional.of(new ProducedBatch(batch, ByteBuffer.allocate(0), sentBytes))
                 : Optional.empty();
     }
 
@@ -104,11 +109,15 @@ public final class ProducedBatch {
     }
 
     /** Returns the size as sent, which is what Kafka compares with {@code max.message.bytes}. */
-    int sizeInBytes() {
-        return batch.sizeInBytes();
+    public int sizeInBytes() {
+        return sizeInBytes;
     }
 
-    int count() {
+    public long checksum() {
+        return batch.checksum();
+    }
+
+    public int count() {
         return batch.countOrNull();
     }
 

@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -237,6 +238,43 @@ class ProduceTest {
 
         assertThatThrownBy(large::get).hasCauseInstanceOf(RecordTooLargeException.class);
         assertThat(small.get().offset()).isZero();
+    }
+
+    /** The first size is above the limit for a message, and the second also above that for a request. */
+    @ParameterizedTest
+    @ValueSource(ints = {4 << 20, 8 << 20})
+    void javaProducerGivesUpABatchThatItCannotSplit(int bytes) throws Exception {
+        var producer = kafka.producer("max.request.size=20000000", "linger.ms=60000");
+        var unused = producer.partitionsFor(topic);
+
+        var large = producer.send(new ProducerRecord<>(topic, 0, null, new byte[bytes]));
+        var tiny = producer.send(new ProducerRecord<>(topic, 0, null, new byte[1]));
+        var next = producer.send(new ProducerRecord<>(topic, 0, null, new byte[100]));
+        producer.flush();
+
+        for (var refused : List.of(large, tiny)) {
+            assertThatThrownBy(refused::get)
+                    .hasCauseInstanceOf(RecordBatchTooLargeException.class)
+                    .hasMessageContaining("mq.limits.message-bytes-max");
+        }
+        assertThat(next.get().offset()).isZero();
+    }
+
+    @Test
+    void batchThatOnlyLacksRoomInItsRequestIsToBeSentAgain() {
+        MemoryRecords large = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[5 << 19]));
+        ProduceRequestData request = produce(topic(kafka), large);
+        for (String name : List.of(topic(kafka), topic)) {
+            request.topicData()
+                    .add(produce(name, large).topicData().iterator().next().duplicate());
+        }
+
+        client.send(request, PRODUCE);
+
+        assertThat(client.<ProduceResponseData>receive().responses())
+                .extracting(results -> error(results.partitionResponses().get(0)))
+                .containsExactly(Errors.NONE, Errors.NONE, Errors.REQUEST_TIMED_OUT);
+        assertThat(values(kafka, topic)).isEmpty();
     }
 
     private static MemoryRecords oversized() {
