@@ -22,8 +22,11 @@ import io.mq.proto.Failed;
 import io.mq.proto.MessageQueueServiceGrpc;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -37,6 +40,9 @@ public final class StatusMapping {
     static final String DOMAIN = "mq";
 
     private static final Logger LOG = System.getLogger(StatusMapping.class.getName());
+
+    /** In base64 and beside the message, such a value still fits the 8 KiB of trailers that gRPC clients accept. */
+    private static final int METADATA_VALUE_BYTES_MAX = 3 << 10;
 
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -168,13 +174,15 @@ public final class StatusMapping {
 
     private static Status toStatus(BrokerException e) {
         String message = printableMessage(e);
+        Map<String, String> metadata = new HashMap<>(e.metadata());
+        metadata.values().removeIf(value -> value.getBytes(StandardCharsets.UTF_8).length > METADATA_VALUE_BYTES_MAX);
         Status.Builder status = Status.newBuilder()
                 .setCode(codeOf(e.reason().kind()).value())
                 .setMessage(message)
                 .addDetails(Any.pack(ErrorInfo.newBuilder()
                         .setReason(e.reason().name())
                         .setDomain(DOMAIN)
-                        .putAllMetadata(e.metadata())
+                        .putAllMetadata(metadata)
                         .build()));
         String field = e.metadata().get("field");
         if (field != null) {

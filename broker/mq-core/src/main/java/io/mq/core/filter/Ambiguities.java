@@ -3,7 +3,6 @@ package io.mq.core.filter;
 import io.mq.core.error.BrokerException;
 import io.mq.core.filter.Tokens.Kind;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,9 +24,6 @@ public final class Ambiguities {
 
     /** Keeps a message small enough for gRPC metadata. */
     private static final int SHOWN_CHARS_MAX = 100;
-
-    /** In base64 and beside the message, this still fits the 8 KiB of metadata that gRPC clients accept. */
-    private static final int EQUIVALENT_BYTES_MAX = 3 << 10;
 
     private static final Set<String> EQUALITIES = Set.of("=", "<>", "!=");
     private static final Set<String> COMPARISONS = Set.of("=", "<>", "!=", "<", "<=", ">", ">=", "BETWEEN");
@@ -60,7 +56,11 @@ public final class Ambiguities {
     }
 
     /** A stretch of the text, and a spelling with the meaning that the parser gives it. */
-    private record Finding(int start, int end, String advice, String equivalent) {}
+    private record Finding(int start, int end, String advice, String equivalent) {
+        String applyTo(String filter) {
+            return filter.substring(0, start) + equivalent + filter.substring(end);
+        }
+    }
 
     private final String text;
     private final boolean isStrict;
@@ -99,28 +99,45 @@ public final class Ambiguities {
     }
 
     /**
-     * Refuses an ambiguous filter that is about to be stored.
+     * Refuses an ambiguous filter that is about to be stored, unless it is so long or deep that the equivalent spelling
+     * would exceed a limit. Every stored filter can thus be copied to another broker.
      *
      * @throws BrokerException {@code INVALID_FIELD}, whose metadata {@code equivalent} is the filter with this spelling
-     *     replaced, so that a stored filter can be copied to another broker
+     *     replaced
      */
     public static void requireNone(String filter) {
-        requireNone("filter", filter, false);
+        findInNew(filter, false).filter(found -> isValid(found.applyTo(filter))).ifPresent(found -> {
+            throw refusal("filter", filter, found);
+        });
     }
 
     static void requireNone(String field, String filter, boolean isSearch) {
-        if (filter.isBlank() || filter.startsWith(Filter.STRICT_PREFIX)) {
-            return;
-        }
-        new Ambiguities(filter, isSearch).find().ifPresent(found -> {
-            BrokerException refusal = Tokens.refusal(field, filter, found.start(), "mq would read " + found.advice());
-            Map<String, String> metadata = new HashMap<>(refusal.metadata());
-            String equivalent = filter.substring(0, found.start()) + found.equivalent() + filter.substring(found.end());
-            if (equivalent.getBytes(StandardCharsets.UTF_8).length <= EQUIVALENT_BYTES_MAX) {
-                metadata.put("equivalent", equivalent);
-            }
-            throw BrokerException.of(refusal.reason(), refusal.getMessage(), metadata);
+        findInNew(filter, isSearch).ifPresent(found -> {
+            throw refusal(field, filter, found);
         });
+    }
+
+    private static Optional<Finding> findInNew(String filter, boolean isSearch) {
+        return filter.isBlank() || filter.startsWith(Filter.STRICT_PREFIX)
+                ? Optional.empty()
+                : new Ambiguities(filter, isSearch).find();
+    }
+
+    private static boolean isValid(String filter) {
+        try {
+            return !Filter.parse(filter).isAll();
+        } catch (BrokerException beyondLimit) {
+            return false;
+        }
+    }
+
+    private static BrokerException refusal(String field, String filter, Finding found) {
+        BrokerException refusal = Tokens.refusal(field, filter, found.start(), "mq would read " + found.advice());
+        Map<String, String> metadata = new HashMap<>(refusal.metadata());
+        if (filter.length() <= Filter.LENGTH_MAX) {
+            metadata.put("equivalent", found.applyTo(filter));
+        }
+        return BrokerException.of(refusal.reason(), refusal.getMessage(), metadata);
     }
 
     private Optional<Finding> find() {

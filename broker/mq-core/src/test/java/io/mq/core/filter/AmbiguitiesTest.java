@@ -110,6 +110,26 @@ class AmbiguitiesTest {
                 .hasSize(2);
     }
 
+    /** A restore declares the equivalent until it is accepted, also if the filter has no room left to grow. */
+    @ParameterizedTest
+    @CsvSource({"3500, 0", "4093, 0", "4096, 0", "200, 32"})
+    void everyStoredFilterCanBeDeclaredOnAnotherBroker(int length, int depth) {
+        String stored = "(".repeat(depth) + "a-b = 6 AND a = c" + ")".repeat(depth) + " AND star <> '";
+        String filter = stored + "x".repeat(length - stored.length() - 1) + "'";
+
+        for (boolean isAccepted = false; !isAccepted; ) {
+            try {
+                Ambiguities.requireNone(filter);
+                isAccepted = true;
+            } catch (BrokerException refusal) {
+                filter = refusal.metadata().get("equivalent");
+            }
+            assertThat(matches(Filter.parse(filter))).isTrue();
+        }
+
+        assertThat(filter).contains(length < 4096 ? "a - b" : "a-b");
+    }
+
     @Test
     void longNameIsShortened() {
         assertThatThrownBy(() -> Filter.parseForSearch("a-".repeat(2000) + "a > 3"))
