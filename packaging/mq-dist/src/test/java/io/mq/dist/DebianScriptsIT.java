@@ -79,5 +79,10 @@ class DebianScriptsIT {
         Files.delete(settings);
         assertThat(debian.script("postrm purge")).contains("The master key is kept");
         assertThat(kept).content().contains("5a5a");
+
+        Files.writeString(settings, "mq.encryption.master-key = 6b6b\n");
+        debian.script("postrm remove");
+        assertThat(kept).content().contains("6b6b");
+        assertThat(kept.resolveSibling("mq.properties.removed.~1~")).content().contains("5a5a");
     }
 }
