@@ -67,6 +67,7 @@ class UsageErrorsTest extends WithRecordingNode {
             consume t --format %x            | expected one of %s
             consume t --group g --exec ''    | would acknowledge every message
             publish t x -H a=1 -H a=2        | given twice
+            publish t -H mq.ttl=1h           | mq.ttl in milliseconds
             publish t ? --encoding base64    | not base64
             topic alter t                    | specify what to change
             topic alter t --retention-bytes x | not a valid size, such as

@@ -106,6 +106,8 @@ class BatchRequestsTest extends RequestsThroughFollower {
         assertRefused(400, "{'key': 'resize', 'encoding': 'base64'}", "key is not valid base64");
         assertRefused(400, "{'headerList': [{'name': 'h', 'base64': 'resize'}]}", "invalid base64");
         assertRefused(400, "{'payload': '', 'ttl': '1M'}", "months or minutes");
+        assertRefused(400, "{'payload': '', 'headers': {'mq.ttl': '1h'}}", "mq.ttl in milliseconds");
+        assertRefused(400, "{'payload': '', 'headers': {'mq.expires': 1900000000}}", "milliseconds since 1970");
         assertRefused(400, "{'payload': '', 'dueAt': '2026-01-31 12:00'}", "not a timestamp");
         assertRefused(400, "{'payload': '', 'dueAt': '2026-02-31T12:00:00Z'}", "not a timestamp");
         assertRefused(400, "{'payload': '', 'dueAt': '9999-01-31T12:00:00Z'}", "366 days");

@@ -1,11 +1,11 @@
 package io.mq.core.message;
 
+import io.mq.batch.ExpiryHeaders;
 import io.mq.batch.Record;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Computes the time after which a message is no longer delivered. Times are in milliseconds since the Unix epoch. */
 public final class Expiry {
@@ -13,11 +13,6 @@ public final class Expiry {
 
     /** The header that holds a message's TTL in milliseconds. A value that is not a positive integer is ignored. */
     public static final String HEADER = Record.TTL_HEADER;
-
-    private static final Pattern MILLIS = Pattern.compile("[1-9][0-9]{0,14}");
-
-    /** A time after September 2001. A smaller number is probably a duration or in seconds, and must drop no message. */
-    private static final Pattern EPOCH_MILLIS = Pattern.compile("[1-9][0-9]{12,14}");
 
     private static final Duration TTL_MAX = Duration.ofDays(36_500);
 
@@ -39,7 +34,7 @@ public final class Expiry {
         long expiry = NEVER;
         String absolute = record.lastHeaderValue(Record.EXPIRES_HEADER);
         if (absolute != null
-                && EPOCH_MILLIS.matcher(absolute).matches()
+                && ExpiryHeaders.EPOCH_MILLIS.matcher(absolute).matches()
                 && !topic.name().endsWith(Names.DEAD_LETTER_SUFFIX)) {
             expiry = Long.parseLong(absolute);
         }
@@ -49,7 +44,7 @@ public final class Expiry {
         }
         for (Record.Header header : record.headers()) {
             if (header.name().equals(HEADER)
-                    && MILLIS.matcher(header.value()).matches()
+                    && ExpiryHeaders.MILLIS.matcher(header.value()).matches()
                     && !topic.name().endsWith(Names.DEAD_LETTER_SUFFIX)) {
                 expiry = Math.min(expiry, appendTimeMillis + Long.parseLong(header.value()));
             }
@@ -68,24 +63,15 @@ public final class Expiry {
     }
 
     /**
-     * Refuses an expiry header that would have no effect. 0 is valid, and stands for no expiry, as in Jakarta Messaging.
+     * Refuses an expiry header that would have no effect.
      *
      * @throws BrokerException {@link Reason#INVALID_FIELD}
      */
     public static void requireValid(List<Record.Header> headers) {
         for (Record.Header header : headers) {
-            if (header.name().equals(Record.EXPIRES_HEADER)) {
-                requireValid(header, EPOCH_MILLIS, "milliseconds since 1970, such as 1900000000000");
-            } else if (header.name().equals(HEADER)) {
-                requireValid(header, MILLIS, "milliseconds, such as 60000");
-            }
-        }
-    }
-
-    private static void requireValid(Record.Header header, Pattern valid, String unit) {
-        if (!header.value().equals("0") && !valid.matcher(header.value()).matches()) {
-            throw Bounds.invalid(
-                    "headers", "must give %s in %s; or remove it, and set a ttl".formatted(header.name(), unit));
+            ExpiryHeaders.findProblem(header).ifPresent(problem -> {
+                throw Bounds.invalid("headers", problem);
+            });
         }
     }
 

@@ -3,6 +3,8 @@ package io.mq.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.Record;
+import io.mq.batch.Record.Header;
 import io.mq.batch.Records;
 import io.mq.core.access.Quota;
 import io.mq.core.access.QuotaLimit;
@@ -64,6 +66,43 @@ class TransactionSessionTest extends SessionFixture {
                 () -> alice.transact(new TransactionRequest(Optional.empty(), List.of(), List.of(), offsets))
                         .join());
         assertThat(fixture.fetch("news", 0, 0)).isEmpty();
+    }
+
+    private static TransactionRequest expiringAt(long time) {
+        Record record = Records.record("x").withHeaders(List.of(new Header("mq.expires", Long.toString(time))));
+        return new TransactionRequest(
+                Optional.empty(),
+                List.of(new TransactionRequest.Publish(
+                        "news", OptionalInt.empty(), List.of(Records.record("x"), record), Optional.empty(), Due.NOW)),
+                List.of(),
+                List.of());
+    }
+
+    @Test
+    void expiryInAnotherUnitRefusesTheWholeTransaction() {
+        TransactionSession alice = publisher("alice");
+
+        for (long time : List.of(1_900_000_000L, 1_900_000_000_000_000L, 1_900_000_000_000_000_000L)) {
+            assertRefused(
+                    Reason.INVALID_FIELD, () -> alice.transact(expiringAt(time)).join());
+            assertRefused(
+                    Reason.INVALID_FIELD,
+                    () -> alice.prepare("x", expiringAt(time)).join());
+        }
+
+        assertThat(fixture.fetch("news", 0, 0)).isEmpty();
+    }
+
+    /** The JMS provider sends these for a time to live that stands for no limit. */
+    @Test
+    void expiryAtTheEndOfTimeIsAccepted() {
+        TransactionSession alice = publisher("alice");
+
+        for (long time : List.of(0L, Long.MAX_VALUE / 2, Long.MAX_VALUE)) {
+            alice.transact(expiringAt(time)).join();
+        }
+
+        assertThat(fixture.fetch("news", 0, 0)).hasSize(6);
     }
 
     @Test

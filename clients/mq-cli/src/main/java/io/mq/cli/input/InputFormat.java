@@ -2,7 +2,9 @@ package io.mq.cli.input;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.mq.batch.ExpiryHeaders;
 import io.mq.batch.HeaderLists;
+import io.mq.batch.Record.Header;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Encoding;
 import io.mq.cli.message.InputMessage;
@@ -12,6 +14,7 @@ import io.mq.cli.shell.StopRequest;
 import io.mq.cli.shell.Units;
 import java.nio.channels.ReadableByteChannel;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -39,6 +42,19 @@ public record InputFormat(
 
     /** Parsing JSON holds several copies of it. */
     private static final int HEAP_SHARE = 12;
+
+    public InputFormat {
+        requireValidExpiry(given.content().headerList());
+    }
+
+    /** The node does not look into the batches of a publish stream, and would ignore a malformed expiry header. */
+    static void requireValidExpiry(List<Header> headers) {
+        for (Header header : headers) {
+            ExpiryHeaders.findProblem(header).ifPresent(problem -> {
+                throw new IllegalArgumentException("the headers " + problem);
+            });
+        }
+    }
 
     public InputFormat withLimit(long bytes) {
         return new InputFormat(given, encoding, keySeparator, isJson, bytes);

@@ -65,6 +65,9 @@ final class MqJson {
         if (flatHeaders != null) {
             record = record.withHeaders(flatHeaders);
         }
+        if (!line.isExport()) {
+            InputFormat.requireValidExpiry(record.headers());
+        }
         Optional<Duration> ttl = line.ttl();
         if (ttl.isPresent()) {
             if (ttl.get().isZero()) {

@@ -104,6 +104,7 @@ class InputMessagesTest {
             {KCAT,'headers':['a','ÿ'],'payload':'x'} | - x {a=/w==} |
             {KCAT,'key':'k','payload':null} | k (tombstone) {} |
             {'headers':['a','1'],'payload':'x'} | - x {a=1} |
+            {'topic':'t','offset':0,'headers':{'mq.ttl':'1h'},'payload':'x'} | - x {mq.ttl=1h} |
             {'key':'k','payload':null} | k  {} |
             {'headerList':[{'name':'a','value':'1'},{'name':'b'},{'name':'a','value':'2'}],'headers':{'a':'3'},'key':'k'} | k  {b, a=3} |
             [{RABBIT,'properties':[],'payload':'am9i','payload_encoding':'base64'}] | - job {amqp.routing_key=q} |
@@ -127,6 +128,7 @@ class InputMessagesTest {
             {'offset':1,'payload':'','headers':{'mq.damaged':'true'}} | damaged on disk
             {'error':{'detail':'no leader'}} | the export failed here (no leader)
             {'payload':'é'} | not UTF-8
+            {'payload':'','headers':{'mq.expires':1900000000}} | milliseconds since 1970
             {'payload':'\\ud800'} | unpaired surrogate
             {'tombstone':true,'payload':'x'} | mutually exclusive
             {'tombstone':1,'payload':''} | true or false
