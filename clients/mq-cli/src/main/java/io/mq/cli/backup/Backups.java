@@ -14,8 +14,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -110,7 +112,7 @@ public final class Backups {
         AtomicLong restored = new AtomicLong();
         long total = head.number("messages");
         List<String> newGroups = new ArrayList<>();
-        List<String> notes = new ArrayList<>();
+        Set<String> notes = new LinkedHashSet<>();
         try (Progress progress = new Progress(shell, "restored")) {
             Json config = head.object("config");
             config.find("localRetention").ifPresent(time -> enableTiering(topic, time));
@@ -136,20 +138,16 @@ public final class Backups {
                     && head.number("dead") > 0
                     && rest.find(deadLetters).isEmpty();
             // Scheduled messages follow the others, because those that are already due take offsets.
-            file.readEntries(
-                    withGroups
-                            ? entry -> {
-                                queues.add(entry);
-                                schedules.add(entry);
-                            }
-                            : schedules::add);
+            Consumer<Json> entries = schedules::add;
+            Consumer<Json> restorer = withGroups ? entries.andThen(queues::add) : entries;
+            file.readEntries(entry -> restorer.accept(IneffectiveHeaders.removeFrom(entry, notes::add)));
             queues.flush();
             schedules.flush();
-            // Apply the topic settings only after the messages are restored. The settings include a message size limit,
-            // which older messages may exceed.
+            schedules.startSchedules();
+            // Apply the topic settings last. They include a message size limit, which older messages and schedules may
+            // exceed.
             Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
             rest.send("PATCH", topic, Json.of("config", settings.afterRestoring(rest.get(topic), elapsed, groups)));
-            schedules.startSchedules();
         } catch (ExitException e) {
             String outcome = undo(topic, name);
             newGroups.forEach(group -> delete(Route.of("groups", group), "group '" + group + "'"));

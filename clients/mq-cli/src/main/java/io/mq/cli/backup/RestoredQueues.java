@@ -84,13 +84,26 @@ final class RestoredQueues {
             // The message was damaged, and the backup was saved without it.
             return;
         }
-        failed.add(message.with("offset", offset));
-        boolean isEdited = line.has("edit") && !message.text("state").equals("delayed");
-        if (isEdited || failed.size() == FAILED_MAX) {
-            flush();
-        }
-        if (isEdited) {
+        message.with("offset", offset);
+        if (!line.has("edit")) {
+            collect(message, false);
+        } else if (message.text("state").equals("delayed")) {
+            // It was edited and redriven, and has failed again. Only dead and parked messages can be edited.
+            collect(Json.of("offset", offset).with("state", "parked").with("time", message.text("time")), true);
             rest.send("PATCH", queue.below("messages", partition, offset), line.object("edit"));
+            Json place = Json.of("partition", partition).with("offset", offset);
+            rest.send("POST", queue.below("free"), Json.of("messages", List.of(place)));
+            collect(message, false);
+        } else {
+            collect(message, true);
+            rest.send("PATCH", queue.below("messages", partition, offset), line.object("edit"));
+        }
+    }
+
+    private void collect(Json failure, boolean sendsNow) {
+        failed.add(failure);
+        if (sendsNow || failed.size() == FAILED_MAX) {
+            flush();
         }
     }
 

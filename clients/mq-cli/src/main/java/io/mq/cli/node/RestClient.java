@@ -106,8 +106,8 @@ public final class RestClient {
     }
 
     /** Posts one JSON object per line. */
-    public void postLines(Route route, String lines) {
-        requireSuccess(execute("POST", route, lines, Map.of("Accept", JSON)));
+    public Json postLines(Route route, String lines) {
+        return json(execute("POST", route, lines, Map.of("Accept", JSON)));
     }
 
     /** Creates a resource. Returns false if an identical resource already existed. */

@@ -144,6 +144,48 @@ abstract class BackupTests extends WithNode {
                 .containsExactlyInAnyOrder("gone h=1", "parked h=1", "mended i=2", "blocked ");
     }
 
+    @Test
+    void editedJobThatHasFailedAgainKeepsItsEditAndItsDelay() {
+        run("topic create NAME").ok();
+        run("group create NAME --topic NAME --backoff 1h --backoff-max 1h").ok();
+        run("publish NAME -k a poison").ok();
+        run("consume NAME -g NAME -n 1 --exec 'exit 65'");
+        awaitWithTimeout().until(() -> run("consume NAME.dlq -e").output().equals("poison\n"));
+        run("dead-letters edit NAME -m 0:0 --payload mended").ok();
+        run("dead-letters redrive NAME").ok();
+        run("consume NAME -g NAME -n 1 --exec false");
+
+        run("backup save NAME file").ok();
+        run("backup restore file NAME-copy --groups").ok();
+
+        assertThat(run("group why NAME NAME-copy 0:0").ok()).contains("delayed", "attempt 2");
+        run("group free NAME NAME-copy -m 0:0").ok();
+        assertThat(run("consume NAME-copy -g NAME -e").ok()).isEqualTo("mended\n");
+    }
+
+    /** The backup of a node of 0.6.0 can have spellings that are refused now. */
+    @Test
+    void refusedSpellingsOfAnEarlierReleaseAreRestored() throws IOException {
+        String lines = """
+                {"mqBackup":3,"partitions":1,"groups":[{"name":"%s","settings":{"filter":"a = b OR c = '%s'"}}]}
+                {"mqBackup":"schedule","name":"s","paused":true,\
+                "definition":{"cron":"* * * * * */2","headers":{"mq.ttl":"1h"}}}
+                {"mqBackup":"scheduled","partition":0,"dueAt":"2001-01-01T00:00:00Z","message":{"payload":"YQ==",\
+                "headers":{"mq.expires":"1900000000","h":"2"},"headerList":[{"name":"h","value":"1"},\
+                {"name":"mq.expires","value":"1900000000"},{"name":"h","value":"2"}]}}
+                """.formatted(name, "x".repeat(4000));
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file("file")))) {
+            out.write(lines.getBytes(UTF_8));
+        }
+
+        assertThat(run("backup restore file NAME --groups").failed(0)).contains("mq.ttl", "mq.expires");
+
+        assertThat(json("group describe NAME").object("settings").text("filter"))
+                .startsWith("a = (b)");
+        assertThat(run("schedule describe NAME s --json").ok()).contains("SUN,TUE,THU,SAT", "\"paused\":true");
+        assertThat(run("consume NAME -e -f '%s %h'").ok()).isEqualTo("a h=1,h=2");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void backupOfAnEarlierReleaseIsRestored(int format) throws IOException {

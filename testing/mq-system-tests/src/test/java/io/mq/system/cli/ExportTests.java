@@ -63,7 +63,8 @@ abstract class ExportTests extends WithNode {
 
         int offset = 0;
         for (Map.Entry<String, String> export : exports.entrySet()) {
-            var result = run("publish NAME-copy --json", export.getValue());
+            String now = export.getKey().startsWith("scheduled") ? " --delay 0s" : "";
+            var result = run("publish NAME-copy --json" + now, export.getValue());
             result.ok();
             Json copy = Json.parse(rest("NAME-copy/partitions/0/messages?max=100&offset=" + offset, null))
                     .orElseThrow();
