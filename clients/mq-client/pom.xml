@@ -131,6 +131,10 @@
                   <!-- Only the client creates these statistics, which gain figures. -->
                   <exclude>io.mq.client.QueueFigures#QueueFigures(java.lang.String,long,long,long,long,long,long,java.time.Duration,long,long,long,long,long,io.mq.client.RedriveProgress)</exclude>
                   <exclude>io.mq.client.QueueFigures#QueueFigures(java.lang.String,long,long,long,long,long,long,java.time.Duration,long,long,long,long,long,io.mq.client.RedriveProgress,long)</exclude>
+                  <!-- The delay can be unset. Applications use the builder. -->
+                  <exclude>io.mq.client.ReceiverConfig#redeliveryDelay()</exclude>
+                  <exclude>io.mq.client.ReceiverConfig#ReceiverConfig(java.lang.String,java.lang.String,java.util.Optional,io.mq.client.StartFrom,int,long,java.util.Optional,java.lang.String,boolean,java.time.Duration)</exclude>
+                  <exclude>io.mq.client.ReceiverConfig#ReceiverConfig(java.lang.String,java.lang.String,java.util.Optional,io.mq.client.StartFrom,int,long,java.util.Optional,java.lang.String,boolean,java.time.Duration,int)</exclude>
                   <!-- It was hidden from the Javadoc, and only mq-jms called it. -->
                   <exclude>io.mq.client.Message#withLenientDeduplicationId(java.lang.String)</exclude>
                 </excludes>

@@ -240,7 +240,7 @@ public final class MessageLine {
     }
 
     private static String requireEncodable(String name, String text) {
-        if (text.codePoints().anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+        if (Surrogates.findUnpaired(text, 0) >= 0) {
             throw new InvalidMemberException(name, "has an unpaired surrogate; use base64 for binary data");
         }
         return text;

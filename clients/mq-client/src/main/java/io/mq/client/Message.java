@@ -3,6 +3,7 @@ package io.mq.client;
 import io.mq.batch.Priority;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
+import io.mq.batch.Surrogates;
 import io.mq.client.internal.support.Arguments;
 import io.mq.client.internal.support.DeduplicationId;
 import java.nio.ByteBuffer;
@@ -45,7 +46,11 @@ public final class Message {
 
     /** Creates a message with no key, whose payload is this text encoded as UTF-8. */
     public static Message of(String payload) {
-        return of(payload.getBytes(StandardCharsets.UTF_8));
+        return of(utf8("the payload", payload));
+    }
+
+    private static byte[] utf8(String name, String text) {
+        return Surrogates.requirePaired(name, text).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Creates a message with no key, whose payload is the bytes between the buffer's position and limit. */
@@ -60,7 +65,7 @@ public final class Message {
 
     /** Creates a tombstone whose key is this text encoded as UTF-8. */
     public static Message tombstone(String key) {
-        return tombstone(key.getBytes(StandardCharsets.UTF_8));
+        return tombstone(utf8("the key", key));
     }
 
     /**
@@ -82,7 +87,7 @@ public final class Message {
 
     /** Returns a copy whose key is this text encoded as UTF-8. */
     public Message withKey(String key) {
-        return withKey(key.getBytes(StandardCharsets.UTF_8));
+        return withKey(utf8("the key", key));
     }
 
     /**
@@ -95,8 +100,8 @@ public final class Message {
 
     /** Returns a copy with an additional header. {@link Header#of} creates one with a binary or null value. */
     public Message withHeader(Header header) {
-        Objects.requireNonNull(header.name(), "name");
-        Objects.requireNonNull(header.value(), "value");
+        Surrogates.requirePaired("a header's name", Objects.requireNonNull(header.name(), "name"));
+        Surrogates.requirePaired("a header's value", Objects.requireNonNull(header.value(), "value"));
         if (header.name().equals(Record.EXPIRES_HEADER)) {
             requireMatch(header, "0|[1-9][0-9]{12,14}", "milliseconds since 1970");
         } else if (header.name().equals(Record.TTL_HEADER)) {

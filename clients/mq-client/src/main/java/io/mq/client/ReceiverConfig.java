@@ -20,7 +20,7 @@ public record ReceiverConfig(
         Optional<Duration> lease,
         String selector,
         boolean priorityOrder,
-        Duration redeliveryDelay,
+        Optional<Duration> redeliveryDelay,
         int prefetchMax) {
 
     public ReceiverConfig {
@@ -33,33 +33,8 @@ public record ReceiverConfig(
                 prefetchMax >= prefetch,
                 "prefetchMax is %d, expected at least the prefetch of %d".formatted(prefetchMax, prefetch));
         require(prefetchBytes >= 0, "prefetchBytes is %d, expected 0 or more".formatted(prefetchBytes));
-        require(!redeliveryDelay.isNegative(), "redeliveryDelay is %s, expected 0 or more".formatted(redeliveryDelay));
-    }
-
-    /** Creates a configuration with a fixed prefetch. */
-    public ReceiverConfig(
-            String group,
-            String topic,
-            Optional<String> consumerId,
-            StartFrom start,
-            int prefetch,
-            long prefetchBytes,
-            Optional<Duration> lease,
-            String selector,
-            boolean priorityOrder,
-            Duration redeliveryDelay) {
-        this(
-                group,
-                topic,
-                consumerId,
-                start,
-                prefetch,
-                prefetchBytes,
-                lease,
-                selector,
-                priorityOrder,
-                redeliveryDelay,
-                prefetch);
+        redeliveryDelay.ifPresent(
+                delay -> require(!delay.isNegative(), "redeliveryDelay is %s, expected 0 or more".formatted(delay)));
     }
 
     /** Returns a builder for a receiver that reads the topic as a member of the queue group, and creates the group. */
@@ -80,7 +55,7 @@ public record ReceiverConfig(
         private Optional<Duration> lease = Optional.empty();
         private String selector = "";
         private boolean priorityOrder;
-        private Duration redeliveryDelay = Duration.ZERO;
+        private Optional<Duration> redeliveryDelay = Optional.empty();
 
         private Builder(String group, String topic) {
             this.group = group;
@@ -150,10 +125,11 @@ public record ReceiverConfig(
 
         /**
          * Sets how long a message waits after {@link QueueReceiver#redeliver} or the rollback of a transaction that was
-         * not prepared. Messages with other keys overtake it meanwhile. At most 366 days. Default: zero.
+         * not prepared. Messages with other keys overtake it meanwhile. At most 366 days. Default: zero for
+         * {@code redeliver}, and the group's backoff for a rollback, so that a short outage does not use up the attempts.
          */
         public Builder redeliveryDelay(Duration delay) {
-            redeliveryDelay = delay;
+            redeliveryDelay = Optional.of(delay);
             return this;
         }
 

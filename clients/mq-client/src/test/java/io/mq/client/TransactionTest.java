@@ -49,6 +49,21 @@ class TransactionTest extends WithRealBroker {
     }
 
     @Test
+    void rolledBackJobWaitsForTheBackoffByDefault() {
+        admin.alterGroup(GROUP, GroupSettings.QUEUE.withBackoff(HOUR).withBackoffMax(HOUR))
+                .join();
+        publish("a", "b");
+        QueueReceiver receiver =
+                client.receiver(ReceiverConfig.group(GROUP, TOPIC).build());
+        Transaction transaction = client.transaction();
+        transaction.ack(next(receiver));
+
+        transaction.rollback();
+
+        assertThat(remaining(receiver)).containsExactly("b#1");
+    }
+
+    @Test
     void refusedCommitStoresNothingAndRedeliversInOrder() {
         publish("a", "b");
         QueueReceiver receiver = client.receiver(receiving().build());

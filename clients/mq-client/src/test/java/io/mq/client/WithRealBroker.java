@@ -88,8 +88,9 @@ abstract class WithRealBroker {
         });
     }
 
+    /** Returns the configuration of a receiver whose messages return at once after a rollback. */
     static ReceiverConfig.Builder receiving() {
-        return ReceiverConfig.group(GROUP, TOPIC);
+        return ReceiverConfig.group(GROUP, TOPIC).redeliveryDelay(Duration.ZERO);
     }
 
     static LeasedMessage next(QueueReceiver receiver) {

@@ -1,5 +1,6 @@
 package io.mq.web.request;
 
+import io.mq.batch.Surrogates;
 import io.mq.core.error.BrokerException;
 import io.mq.web.request.Field.Form;
 import jakarta.json.Json;
@@ -182,13 +183,10 @@ public class JsonBody implements MessageBodyReader<Record> {
     /** @throws BrokerException for an unpaired surrogate, which cannot be encoded */
     static String text(JsonParser parser, String name) {
         String text = parser.getString();
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (Character.isHighSurrogate(c) && i + 1 < text.length() && Character.isLowSurrogate(text.charAt(i + 1))) {
-                i++;
-            } else if (Character.isSurrogate(c)) {
-                throw Field.invalid(name, "has an unpaired surrogate, \\u%04x, at position %d".formatted((int) c, i));
-            }
+        int at = Surrogates.findUnpaired(text, 0);
+        if (at >= 0) {
+            throw Field.invalid(
+                    name, "has an unpaired surrogate, \\u%04x, at position %d".formatted((int) text.charAt(at), at));
         }
         return text;
     }

@@ -3,6 +3,7 @@ package io.mq.cli.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.batch.Base64Text;
+import io.mq.batch.Surrogates;
 import java.util.Locale;
 
 /** The text encoding of a key and payload in arguments, input lines and JSON. */
@@ -19,13 +20,11 @@ public enum Encoding {
     }
 
     public byte[] decode(String text) {
-        byte[] bytes = text.getBytes(UTF_8);
-        // getBytes() replaces an unpaired surrogate with '?'.
-        if (!new String(bytes, UTF_8).equals(text)) {
+        if (Surrogates.findUnpaired(text, 0) >= 0) {
             throw new IllegalArgumentException(
                     "the key or payload has an unpaired surrogate; use base64 for binary data");
         }
-        return decode(bytes);
+        return decode(text.getBytes(UTF_8));
     }
 
     public byte[] decode(byte[] text) {

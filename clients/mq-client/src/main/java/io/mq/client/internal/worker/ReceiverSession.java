@@ -50,6 +50,10 @@ public final class ReceiverSession extends WorkerSession {
     private final PrefetchBuffer buffer;
     private final LingeringAcks lingeringAcks;
     private final Settlement redelivery;
+
+    /** Like {@link #redelivery}, but leaves the delay to the group's backoff unless the application has set one. */
+    private final Settlement afterRollback;
+
     private final boolean hasSelector;
     private final Runnable creditSender = this::sendDeferredCredit;
 
@@ -95,8 +99,12 @@ public final class ReceiverSession extends WorkerSession {
             advance();
         });
         this.hasSelector = !config.selector().isEmpty();
-        this.redelivery = SettleException.nack(config.redeliveryDelay(), "rolled back or not acknowledged")
+        this.redelivery = SettleException.nack(
+                        config.redeliveryDelay().orElse(Duration.ZERO), "rolled back or not acknowledged")
                 .settlement();
+        this.afterRollback = config.redeliveryDelay().isPresent()
+                ? redelivery
+                : redelivery.toBuilder().clearDelay().build();
     }
 
     private static ConsumeInit.Builder init(ReceiverConfig config) {
@@ -204,11 +212,11 @@ public final class ReceiverSession extends WorkerSession {
 
     public void redeliver(List<Lease> polled) {
         requireOwn(polled);
-        rewind(() -> nack(polled));
+        rewind(() -> nack(polled, redelivery));
     }
 
-    private void nack(List<Lease> polled) {
-        polled.stream().filter(leases::isUnsettled).forEach(lease -> leases.settle(lease, lease.adapt(redelivery)));
+    private void nack(List<Lease> polled, Settlement nack) {
+        polled.stream().filter(leases::isUnsettled).forEach(lease -> leases.settle(lease, lease.adapt(nack)));
     }
 
     public void releasePrefetched() {
@@ -276,7 +284,7 @@ public final class ReceiverSession extends WorkerSession {
     /** Like {@link #close}, but also nacks the messages that were polled. */
     public CompletableFuture<Void> closeAndNack() {
         stopPolls(null);
-        rewind(() -> nack(leases.unsettled()));
+        rewind(() -> nack(leases.unsettled(), redelivery));
         return close();
     }
 
@@ -318,7 +326,7 @@ public final class ReceiverSession extends WorkerSession {
 
     @Override
     void onRolledBack(List<Lease> unsettled) {
-        redeliver(unsettled);
+        rewind(() -> nack(unsettled, afterRollback));
     }
 
     /**

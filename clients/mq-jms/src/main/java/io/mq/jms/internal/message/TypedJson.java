@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
+import io.mq.batch.Surrogates;
 import jakarta.jms.MessageFormatException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -64,7 +65,7 @@ final class TypedJson {
     private static String escapeUnpairedSurrogates(String json) {
         StringBuilder escaped = new StringBuilder();
         int from = 0;
-        for (int at = Wire.findUnpairedSurrogate(json, 0); at >= 0; at = Wire.findUnpairedSurrogate(json, from)) {
+        for (int at = Surrogates.findUnpaired(json, 0); at >= 0; at = Surrogates.findUnpaired(json, from)) {
             escaped.append(json, from, at).append("\\u").append(Integer.toHexString(json.charAt(at)));
             from = at + 1;
         }

@@ -1,5 +1,6 @@
 package io.mq.jms.internal.message;
 
+import io.mq.batch.Surrogates;
 import jakarta.jms.MessageFormatException;
 import java.util.Set;
 
@@ -56,27 +57,12 @@ final class Wire {
         return name.startsWith("mq.") ? !name.startsWith("mq.dead.") : FIELDS.contains(name);
     }
 
-    /** Returns the index of the next surrogate that is not part of a pair, or -1. */
-    static int findUnpairedSurrogate(String text, int fromIndex) {
-        int index = fromIndex;
-        while (index < text.length()) {
-            int codePoint = text.codePointAt(index);
-            if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
-                return index;
-            }
-            index += Character.charCount(codePoint);
-        }
-        return -1;
-    }
-
     /** Refuses a text that UTF-8 would store with a question mark in it. */
     static String requireEncodable(String name, String text) throws MessageFormatException {
-        int index = findUnpairedSurrogate(text, 0);
-        if (index >= 0) {
-            throw new MessageFormatException(
-                    "%s has an unpaired surrogate at index %d, which UTF-8 cannot encode; cut texts between characters, and send binary data as bytes"
-                            .formatted(name, index));
+        try {
+            return Surrogates.requirePaired(name, text);
+        } catch (IllegalArgumentException e) {
+            throw new MessageFormatException(e.getMessage());
         }
-        return text;
     }
 }
