@@ -257,8 +257,12 @@ final class Production {
                 firstBatches.requireMayStart(name, first);
             }
             if (cut.isPresent() && produced.sizeInBytes() <= session.limits().batchBytesMax()) {
-                throw BrokerException.of(
-                        Reason.BROKER_BUSY, "the request's other batches left no room for this one; send it again");
+                if (!isIdempotent) {
+                    // Otherwise a pipelined batch would overtake the retry of this one.
+                    close("a batch without sequence numbers had no room in its request");
+                }
+                throw new NotEnoughReplicasException(
+                        "the request's other batches left no room for this one; send it again");
             }
             if (cut.isPresent()) {
                 throw cutError.orElseThrow();

@@ -273,8 +273,28 @@ class ProduceTest {
 
         assertThat(client.<ProduceResponseData>receive().responses())
                 .extracting(results -> error(results.partitionResponses().get(0)))
-                .containsExactly(Errors.NONE, Errors.NONE, Errors.REQUEST_TIMED_OUT);
+                .containsExactly(Errors.NONE, Errors.NONE, Errors.NOT_ENOUGH_REPLICAS);
         assertThat(values(kafka, topic)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void javaProducerStoresRecordsThatExceedTheRequestLimitOnlyTogether(boolean isIdempotent) throws Exception {
+        var producer = kafka.producer(
+                "max.request.size=20000000",
+                "linger.ms=60000",
+                "batch.size=3000000",
+                "enable.idempotence=" + isIdempotent);
+        List<String> topics = List.of(topic, topic(kafka), topic(kafka));
+
+        var sent = topics.stream()
+                .map(name -> producer.send(new ProducerRecord<>(name, 0, null, new byte[5 << 19])))
+                .toList();
+        producer.flush();
+
+        for (var stored : sent) {
+            assertThat(stored.get().offset()).isZero();
+        }
     }
 
     private static MemoryRecords oversized() {
