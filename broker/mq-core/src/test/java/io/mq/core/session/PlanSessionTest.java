@@ -1,6 +1,7 @@
 package io.mq.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -329,7 +330,9 @@ class PlanSessionTest extends SessionFixture {
         fixture.restart();
         openSessions();
         publish(1);
-        Plan plan = await().ignoreExceptions().until(shred::plan, any -> true);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThatNoException().isThrownBy(shred::plan));
+        Plan plan = shred.plan();
         assertThat(texts(plan))
                 .startsWith("Deletes topic 'news'.", "Deletes 1 message.")
                 .last()
