@@ -28,6 +28,7 @@ import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.ScheduleCommandMix;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.PutClaimCommand;
@@ -586,6 +587,7 @@ final class LargestCommands {
                         new Secret("secret", "s".repeat(60)).toEntry(),
                         deleted)
                 .forEach(entry -> add(new PutAccessEntryCommand(entry, PutAccessEntryCommand.Expected.ANYTHING)));
+        add(new EditAccessEntryCommand(user.toEntry(), roles, Set.of(subject())));
         add(new DeleteAccessEntryCommand(deleted.key()));
     }
 

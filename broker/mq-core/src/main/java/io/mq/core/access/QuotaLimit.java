@@ -29,7 +29,7 @@ public enum QuotaLimit {
         this.min = min;
     }
 
-    String storedName() {
+    public String storedName() {
         return name().toLowerCase(Locale.ROOT);
     }
 

@@ -5,10 +5,10 @@ import io.mq.core.access.AccessPolicy;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Reads and changes users, tokens and access rules. These entries are stored in the catalog shard (shard 0), of which
@@ -19,9 +19,6 @@ import java.util.function.Supplier;
 public final class AccessEntries {
 
     private final Shard catalog;
-
-    /** Guarded by {@code this}. */
-    private CompletableFuture<?> lastUpdate = CompletableFuture.completedFuture(null);
 
     AccessEntries(Shard catalog) {
         this.catalog = catalog;
@@ -62,17 +59,11 @@ public final class AccessEntries {
                 .isPresent();
     }
 
-    /** Runs an update after this node's earlier ones have ended, so that it can build on their results. */
-    public <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> update) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        CompletableFuture<?> previous;
-        synchronized (this) {
-            previous = lastUpdate;
-            lastUpdate = ended;
-        }
-        CompletableFuture<T> result = previous.thenCompose(done -> update.get());
-        var unused = result.whenComplete((value, failure) -> ended.complete(null));
-        return result;
+    /** Until an upgrade has finished, the edit builds on this node's entry, which the caller must have brought up to date. */
+    public CompletableFuture<Boolean> edit(EditAccessEntryCommand edit) {
+        PutAccessEntryCommand resolved = edit.resolve(policy());
+        resolved.entry().requireStorable();
+        return catalog.journal().submit(catalog.hasLevel(FeatureLevels.RELEASE_0_7) ? edit : resolved);
     }
 
     /** Stores an entry. The future's result is true if the entry is new. */

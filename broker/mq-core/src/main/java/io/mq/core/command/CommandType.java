@@ -118,6 +118,7 @@ public enum CommandType {
     BYPASS_KEYS(103, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     ACCEPT_GAP(47, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
 
+    EDIT_ACCESS_ENTRY(23, FeatureLevels.RELEASE_0_7, Proposer.ANY_NODE),
     RESTORE_QUEUE(48, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
     SEEK_QUEUE(73, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
     REDRIVE_MORE(74, FeatureLevels.RELEASE_0_7, Proposer.LEADER);

@@ -5,6 +5,7 @@ import io.mq.core.command.Command;
 import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.PutClaimCommand;
@@ -86,6 +87,7 @@ final class StrandedCommands {
     /** The commands that are applied unchanged, because they do not depend on lost commands. */
     private static final Set<Class<?>> INDEPENDENT = Set.of(
             PutAccessEntryCommand.class,
+            EditAccessEntryCommand.class,
             DeleteAccessEntryCommand.class,
             PutGroupRecordCommand.class,
             DeleteGroupRecordCommand.class,

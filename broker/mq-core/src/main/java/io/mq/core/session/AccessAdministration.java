@@ -16,6 +16,7 @@ import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.broker.AccessEntries;
 import io.mq.core.broker.RefusalCheck;
+import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -27,12 +28,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -206,18 +206,17 @@ public final class AccessAdministration {
         if (!Collections.disjoint(added, removed)) {
             throw Bounds.invalid("removeRoles", "names a role that is also added; name each role only once");
         }
-        return update(() -> {
-            Set<String> roles =
-                    new HashSet<>(requireUser(Subject.normalized(user)).roles());
-            roles.addAll(added);
-            roles.removeAll(removed);
-            return alterUser(user, password, Optional.of(roles));
-        });
+        String name = requireUser(Subject.normalized(user)).name();
+        String object = "user %s +%s -%s".formatted(name, new TreeSet<>(added), new TreeSet<>(removed));
+        return hash(name, password)
+                .thenCombine(
+                        scram.create(password), (hash, verifier) -> User.change(name, hash, verifier, Optional.empty()))
+                .thenCompose(entry -> edit(object, new EditAccessEntryCommand(entry, added, removed)))
+                .thenApply(isNew -> requireUser(name));
     }
 
-    /** Runs a change that is based on the current entries. */
-    private <T> CompletableFuture<T> update(Supplier<CompletableFuture<T>> change) {
-        return entries.inTurn(() -> replica.catchUp().thenCompose(upToDate -> change.get()));
+    private CompletableFuture<Boolean> edit(String object, EditAccessEntryCommand edit) {
+        return replica.catchUp().thenCompose(upToDate -> change("alter", object, () -> entries.edit(edit)));
     }
 
     private User requireUser(String name) {
@@ -346,15 +345,14 @@ public final class AccessAdministration {
         if (!Collections.disjoint(change.bounds().keySet(), removed)) {
             throw Bounds.invalid("remove", "names a limit that is also set; name each limit only once");
         }
-        return update(() -> {
-            Map<QuotaLimit, Long> bounds = new HashMap<>();
-            policy().quotas().stream()
-                    .filter(quota -> quota.subject().equals(subject))
-                    .forEach(quota -> bounds.putAll(quota.bounds()));
-            bounds.putAll(change.bounds());
-            bounds.keySet().removeAll(removed);
-            return setQuota(new Quota(subject, bounds));
-        });
+        change.bounds().forEach(QuotaLimit::requireValid);
+        Quota valid = new Quota(subject, change.bounds());
+        Set<String> fields = removed.stream().map(QuotaLimit::storedName).collect(Collectors.toSet());
+        return edit("quota of " + subject, new EditAccessEntryCommand(valid.toEntry(), Set.of(), fields))
+                .thenApply(isNew -> policy().quotas().stream()
+                        .filter(quota -> quota.subject().equals(subject))
+                        .findAny()
+                        .orElse(valid));
     }
 
     public CompletableFuture<Void> deleteQuota(Subject subject) {

@@ -4,6 +4,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.PutClaimCommand;
@@ -103,6 +104,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** One command of each type. Its fields have distinct values, so that swapping two of them changes the bytes. */
 public final class CommandSamples {
@@ -230,6 +232,11 @@ public final class CommandSamples {
             case RAISE_LEVEL -> new RaiseLevelCommand(3);
             case PUT_ACCESS_ENTRY -> putRule("x");
             case PUT_LARGE_ACCESS_ENTRY -> putRule("x".repeat(32_000));
+            case EDIT_ACCESS_ENTRY ->
+                new EditAccessEntryCommand(
+                        new AccessEntry(new AccessEntry.Key(AccessEntry.Type.USER, "u"), Map.of("a", "x")),
+                        Set.of("b", "c"),
+                        Set.of("d"));
             case DELETE_ACCESS_ENTRY -> new DeleteAccessEntryCommand(RULE);
             case ADD_TOPIC_KEY -> new AddTopicKeyCommand(new TopicKey(7, 3, 4, new byte[] {5, 6}));
             case USE_MASTER_KEY -> new UseMasterKeyCommand(3);

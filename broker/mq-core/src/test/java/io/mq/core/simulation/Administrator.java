@@ -7,6 +7,7 @@ import io.mq.core.access.ScramVerifier;
 import io.mq.core.access.User;
 import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.delivery.StartPosition;
@@ -328,6 +329,12 @@ final class Administrator {
                         roles,
                         "")
                 .toEntry();
+        if (roles.size() > 1) {
+            AccessEntry nothing = new AccessEntry(user.key(), Map.of());
+            world.call(
+                    "edit a user's roles",
+                    broker -> broker.accessEntries().edit(new EditAccessEntryCommand(nothing, Set.of("added"), roles)));
+        }
         world.call(
                 "change a user",
                 broker -> scenario.chance(50)

@@ -17,6 +17,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.ScheduleCommandMix;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
@@ -275,7 +276,12 @@ final class CommandMix {
                         .toEntry();
             default -> user.toEntry();
         };
-        return random.nextInt(3) == 0
+        int action = random.nextInt(3);
+        if (action == 1 && entry.key().type() == AccessEntry.Type.USER) {
+            AccessEntry nothing = new AccessEntry(entry.key(), Map.of());
+            return new EditAccessEntryCommand(nothing, Set.of("role" + random.nextInt(3)), user.roles());
+        }
+        return action == 0
                 ? new DeleteAccessEntryCommand(entry.key())
                 : new PutAccessEntryCommand(
                         entry, List.of(Expected.values()).get(random.nextInt(Expected.values().length)));

@@ -6,6 +6,7 @@ import io.mq.core.command.CommandType;
 import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.PutClaimCommand;
@@ -98,6 +99,7 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case RAISE_LEVEL -> fixed(RaiseLevelCommand.class, RaiseLevelCommand::read);
             case PUT_ACCESS_ENTRY, PUT_LARGE_ACCESS_ENTRY ->
                 fixed(PutAccessEntryCommand.class, PutAccessEntryCommand::read);
+            case EDIT_ACCESS_ENTRY -> fixed(EditAccessEntryCommand.class, EditAccessEntryCommand::read);
             case DELETE_ACCESS_ENTRY -> fixed(DeleteAccessEntryCommand.class, DeleteAccessEntryCommand::read);
             case ADD_TOPIC_KEY -> fixed(AddTopicKeyCommand.class, AddTopicKeyCommand::read);
             case USE_MASTER_KEY -> fixed(UseMasterKeyCommand.class, UseMasterKeyCommand::read);

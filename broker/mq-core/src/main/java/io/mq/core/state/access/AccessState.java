@@ -9,6 +9,7 @@ import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.User;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
@@ -48,7 +49,15 @@ public final class AccessState implements StatePart {
     @Override
     public void addHandlers(CommandHandlers handlers) {
         handlers.on(PutAccessEntryCommand.class, this::put)
+                .on(EditAccessEntryCommand.class, this::edit)
                 .on(DeleteAccessEntryCommand.class, command -> delete(command.key()));
+    }
+
+    private Boolean edit(EditAccessEntryCommand command) {
+        PutAccessEntryCommand resolved = command.resolve(policy);
+        // Roles that were added meanwhile may have filled the field.
+        resolved.entry().requireStorable();
+        return put(resolved);
     }
 
     private Boolean put(PutAccessEntryCommand command) {
