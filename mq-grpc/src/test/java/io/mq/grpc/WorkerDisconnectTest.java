@@ -48,6 +48,7 @@ class WorkerDisconnectTest {
                 .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
                         .setConsumerGroup(group)
                         .setSettings(GroupSettings.newBuilder()
+                                .setAckMode(AckMode.QUEUE)
                                 .setLease(Times.toProto(Duration.ofHours(10)))
                                 .setDisconnectGrace(Times.toProto(Duration.ofMinutes(90))))
                         .build());

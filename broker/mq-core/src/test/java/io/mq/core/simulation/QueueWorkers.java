@@ -288,7 +288,7 @@ final class QueueWorkers {
         long offset = queued.offset();
         boolean isDead = scenario.chance(50);
         if (isDead) {
-            group.rejected(message, false);
+            group.mayHaveRestoredAsDead(message);
         } else {
             group.mayHaveDropped(message);
         }

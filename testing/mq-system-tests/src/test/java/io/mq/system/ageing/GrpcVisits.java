@@ -56,7 +56,10 @@ final class GrpcVisits {
         CleanupPolicy policy = visit.random().nextBoolean() ? CleanupPolicy.COMPACT : CleanupPolicy.DELETE;
         AgeingNode.get(visit.admin().createTopic(topic, 1, TopicSettings.NONE.withCleanup(CleanupSettings.of(policy))));
         visit.withClient(client -> {
-            AgeingNode.get(client.producer(topic).send(Message.of("value").withKey("key")));
+            // A compacted topic needs a key, and an unprocessed key would prevent the added partition.
+            Message message = Message.of("value");
+            AgeingNode.get(
+                    client.producer(topic).send(policy == CleanupPolicy.COMPACT ? message.withKey("key") : message));
             read(visit, client, topic);
             if (policy == CleanupPolicy.DELETE) {
                 AgeingNode.get(

@@ -21,7 +21,7 @@ public final class ModelGroup {
         /** Whether the queue may hold a damaged copy, which a replay does not replace. */
         private boolean mayHaveLostCopy;
 
-        /** Whether the message may have stayed in the queue during a replay, ahead of the earlier ones of its key. */
+        /** Whether the message may have stayed in the queue in a replay or restore, ahead of the earlier ones of its key. */
         private boolean mayHaveStayed;
 
         /** When an ack or commit was confirmed. */
@@ -200,6 +200,12 @@ public final class ModelGroup {
             status.keptStamp = status.keptStamp < stamp ? status.keptStamp : NEVER;
             status.deadStamp = status.deadStamp < stamp ? status.deadStamp : NEVER;
         }
+    }
+
+    /** Such a dead letter has not waited for the earlier messages of its key, so its redrive can overtake them. */
+    public void mayHaveRestoredAsDead(ModelMessage message) {
+        rejected(message, false);
+        status(message).mayHaveStayed = true;
     }
 
     /** Records that dead letters were deleted or damaged. */
