@@ -177,7 +177,6 @@ class Consumer:
         return self
 
     def __next__(self) -> Message:
-        self._consumer._outputs.enter()
         try:
             return self._thread.wait(self._consumer.__anext__)
         except StopAsyncIteration:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
+from collections.abc import Coroutine
 from datetime import datetime
 from time import monotonic
 from typing import NamedTuple
@@ -61,12 +62,15 @@ class AsyncConsumer:
     def __aiter__(self) -> AsyncConsumer:
         return self
 
-    async def __anext__(self) -> Message:
+    def __anext__(self) -> Coroutine[None, None, Message]:
+        self._outputs.enter()  # The coroutine may run in another task, as with `wait_for`, or on another thread.
+        return self._next()
+
+    async def _next(self) -> Message:
         self._caller_idle.set()
         self._mark_processed()
         self._start_handovers()
         await asyncio.sleep(0)  # Commits and revocations must also proceed if the caller never waits.
-        self._outputs.enter()
         while not self._closing:
             if self._outputs.failure:
                 self._task.cancel()

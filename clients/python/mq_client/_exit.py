@@ -3,15 +3,14 @@
 import atexit
 import os
 import sys
-import threading
-from contextlib import suppress
 from functools import cache
+from importlib import import_module
 from typing import Any, Protocol
 from weakref import WeakSet
 
 from ._retry import log
 
-_POOL_MODULES = ("multiprocessing.pool", "concurrent.futures.process")
+_RESULT_SENDERS = (("multiprocessing.pool", "worker"), ("concurrent.futures.process", "_sendback_result"))
 
 
 class Buffer(Protocol):
@@ -94,25 +93,25 @@ def _flush_at_exit() -> None:
 @cache
 def _watch_child() -> None:
     """Hooks into a child of multiprocessing, which has no public way to run code at the following two points."""
-    _flush_after_threads(threading)
+    _flush_after_threads(import_module("multiprocessing.util"))
     if queues := sys.modules.get("multiprocessing.queues"):
         _flush_before_results(queues)
 
 
-def _flush_after_threads(threads: Any) -> None:
-    """A forked child waits for its threads, and then ends by `os._exit`, without the exit handlers of its parent."""
-    join_all = threads._shutdown
+def _flush_after_threads(util: Any) -> None:
+    """A forked child waits for its threads, flushes its output, and ends by `os._exit` without any exit handler.
 
-    def join_and_flush() -> None:
-        threads._shutdown = join_all
-        join_all()
-        if not _try_last_flush():
-            for stream in (sys.stdout, sys.stderr):
-                with suppress(AttributeError, OSError, ValueError):
-                    stream.flush()
+    The wait cannot be the hook, because it may have begun before a thread enqueues the first message.
+    """
+    flush_streams = util._flush_std_streams
+
+    def flush() -> None:
+        has_failed = sys._getframe(1).f_code.co_name == "_bootstrap" and not _try_last_flush()
+        flush_streams()
+        if has_failed:
             raise SystemExit(1)
 
-    threads._shutdown = join_and_flush
+    util._flush_std_streams = flush
 
 
 def _flush_before_results(queues: Any) -> None:
@@ -124,8 +123,8 @@ def _flush_before_results(queues: Any) -> None:
     pickler = queues._ForkingPickler
 
     def dumps(*arguments: object) -> object:
-        # The caller is the result queue's `put`.
-        if sys._getframe(2).f_globals.get("__name__") in _POOL_MODULES:
+        sender = sys._getframe(2)  # The caller of the queue's `put`.
+        if (sender.f_globals.get("__name__"), sender.f_code.co_name) in _RESULT_SENDERS:
             _flush_all(is_last=False)
         return pickler.dumps(*arguments)
 

@@ -81,3 +81,11 @@ class OutputsTest(unittest.IsolatedAsyncioTestCase):
             await other
             await messages.commit()
         self.assertEqual(self.committed, [(1, [b"good"])])
+
+    async def test_async_consumer_waits_for_a_caller_that_reads_in_another_task(self) -> None:
+        self.serve(b"good")
+        async with self.async_client.consumer("t", "g") as messages:
+            message = await asyncio.ensure_future(anext(messages))  # As `wait_for` does before Python 3.12.
+            await self.async_client.enqueue("t", message.payload)
+            await messages.commit()
+        self.assertEqual(self.committed, [(1, [b"good"])])

@@ -69,6 +69,27 @@ class ExitTest(unittest.TestCase):
         """)
         self.assertEqual(result.stdout.split(), ["first", "last"], result.stderr)
 
+    def test_child_that_first_enqueues_after_its_target_has_returned_stores_that(self) -> None:
+        result = self.run_main("""
+            multiprocessing.get_context("fork").Process(target=enqueue_after_main_thread, args=["late"]).start()
+        """)
+        self.assertEqual(result.stdout.split(), ["late"], result.stderr)
+
+    def test_pool_that_a_child_runs_leaves_the_failure_to_its_flush(self) -> None:
+        result = self.run_main("""
+            def target():
+                concurrent.futures.wait([client.enqueue("t", "invalid")])
+                with multiprocessing.get_context("fork").Pool(1):
+                    pass
+                try:
+                    client.flush()
+                except Exception:
+                    print("handled")
+            import multiprocessing.queues
+            multiprocessing.get_context("fork").Process(target=target).start()
+        """)
+        self.assertEqual(result.stdout, "handled\n", result.stderr)
+
     def test_task_of_a_pool_stores_its_messages_before_its_result_or_fails(self) -> None:
         result = self.run_main("""
             fork = multiprocessing.get_context("fork")
