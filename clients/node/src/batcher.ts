@@ -70,7 +70,7 @@ export class TopicBatcher {
   }
 
   async #tryRefresh(deadline: number): Promise<boolean> {
-    await this.#shards.checkIfDue(deadline);
+    await this.#shards.checkIfDue(deadline, this.#shards.isSharded() && this.#hasKeyAfterPause());
     const { latest } = this.#shards;
     if (latest && this.#shards.isDegraded()) {
       // DescribeTopic needs all shards.
@@ -91,6 +91,10 @@ export class TopicBatcher {
 
   #mayHaveMorePartitions(): boolean {
     if (this.#shards.isSharded()) return (this.#shards.latest?.partitions ?? 0) > this.#partitions;
+    return this.#hasKeyAfterPause();
+  }
+
+  #hasKeyAfterPause(): boolean {
     return performance.now() - this.#keyedAt > KEY_PAUSE_MILLIS && this.#unassigned.some(({ key }) => key);
   }
 

@@ -29,8 +29,8 @@ export class ShardStatus {
     return !this.latest?.unavailableShards.includes(this.latest.shards[partition] ?? -1);
   }
 
-  async checkIfDue(deadline: number): Promise<void> {
-    if (performance.now() < this.#checkAt) return;
+  async checkIfDue(deadline: number, isUrgent: boolean): Promise<void> {
+    if (performance.now() < this.#checkAt && !isUrgent) return;
     try {
       await this.#check(deadline);
     } catch (error) {

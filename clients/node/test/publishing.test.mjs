@@ -18,6 +18,7 @@ class FakeConnection {
   timeout = 60_000;
   windowSeconds = 300;
   partitions = 1;
+  isSharded = false;
   logger = { warn: mock.fn() };
   /** @type {any[]} */ requests = [];
   /** @type {MqError[]} */ failures = [];
@@ -44,7 +45,9 @@ class FakeConnection {
   }
 
   async stream() {
-    return { send() {}, cancel() {}, read: async () => ({ ready: { producerEpoch: 1, shards: [], unavailableShards: [] } }) };
+    const { partitions } = this;
+    const ready = { producerEpoch: 1, partitions, shards: this.isSharded ? [...Array(partitions).keys()] : [], unavailableShards: [] };
+    return { send() {}, cancel() {}, read: async () => ({ ready }) };
   }
 }
 
@@ -111,6 +114,16 @@ test('a key after a pause uses added partitions', async (t) => {
     server.partitions = 7;
   }
   assert.deepEqual(server.requests.map(({ partition }) => partition), [0, 0, 5]);
+});
+
+test('the first key uses added partitions although the shards were just checked', async (t) => {
+  const { server, publisher } = setUp();
+  t.mock.method(performance, 'now', () => 100_000);
+  server.isSharded = true;
+  await publisher.publish(new Outgoing('t', 'job'));
+  server.partitions = 7;
+  await publisher.publish(new Outgoing('t', 'job', { key: 'a' }));
+  assert.deepEqual(server.requests.map(({ partition }) => partition), [0, 5]);
 });
 
 test('only a busy client takes a producer id', async () => {

@@ -73,7 +73,7 @@ class TopicBatcher:
             self._assign(self._unassigned.popleft())
 
     async def _try_refresh(self, deadline: float) -> bool:
-        await self._shards.check_if_due(deadline)
+        await self._shards.check_if_due(deadline, is_urgent=self._shards.is_sharded() and self._has_key_after_pause())
         if self._shards.is_degraded():
             # DescribeTopic needs all shards.
             self._partitions = self._shards.latest.partitions
@@ -92,6 +92,9 @@ class TopicBatcher:
     def _may_have_more_partitions(self) -> bool:
         if self._shards.is_sharded():
             return self._shards.latest.partitions > self._partitions
+        return self._has_key_after_pause()
+
+    def _has_key_after_pause(self) -> bool:
         has_paused = monotonic() - self._keyed_at > _KEY_PAUSE_SECONDS
         return has_paused and any(message.key is not None for message in self._unassigned)
 

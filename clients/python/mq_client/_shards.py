@@ -27,8 +27,8 @@ class ShardStatus:
     def is_degraded(self) -> bool:
         return bool(self.latest.unavailable_shards)
 
-    async def check_if_due(self, deadline: float) -> None:
-        if monotonic() < self._check_at:
+    async def check_if_due(self, deadline: float, *, is_urgent: bool) -> None:
+        if monotonic() < self._check_at and not is_urgent:
             return
         try:
             # Without a producer id, a stream opens without a commit.

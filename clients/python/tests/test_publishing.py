@@ -23,6 +23,7 @@ class FakeConnection:
     def __init__(self) -> None:
         self.window = 300
         self.partitions = 1
+        self.is_sharded = False
         self.requests: list[Any] = []
         self.failures: list[MqError] = []
         self.stored: list[bytes] = []
@@ -45,7 +46,9 @@ class FakeConnection:
 
     @asynccontextmanager
     async def stream(self, _: str, response: Any) -> AsyncIterator[Mock]:
-        yield Mock(read=AsyncMock(return_value=response(ready={"producer_epoch": 1})))
+        shards = range(self.partitions) if self.is_sharded else []
+        ready = {"producer_epoch": 1, "partitions": self.partitions, "shards": shards}
+        yield Mock(read=AsyncMock(return_value=response(ready=ready)))
 
 
 class PublishingTest(unittest.IsolatedAsyncioTestCase):
@@ -59,6 +62,14 @@ class PublishingTest(unittest.IsolatedAsyncioTestCase):
             with patch("mq_client._batcher.monotonic", return_value=now):
                 await self.client.publish("t", "job", key="a")
         self.assertEqual([request.partition for request in self.server.requests], [0, 0, 5])
+
+    async def test_first_key_uses_added_partitions_although_the_shards_were_just_checked(self) -> None:
+        self.server.is_sharded = True
+        with patch("mq_client._shards.monotonic", return_value=100):
+            await self.client.publish("t", "job")
+            self.server.partitions = 7
+            await self.client.publish("t", "job", key="a")
+        self.assertEqual([request.partition for request in self.server.requests], [0, 5])
 
     async def test_enqueue_batches_and_waits_when_the_buffer_is_full(self) -> None:
         for number in range(20):

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -38,7 +37,6 @@ final class DeduplicatedSends {
     private final Connection connection;
     private final BuilderPool builders;
     private final DeliveryReports reports;
-    private final BooleanSupplier hasOneShard;
     private final Consumer<PartitionSender> onIdle;
 
     /**
@@ -52,13 +50,11 @@ final class DeduplicatedSends {
             Connection connection,
             BuilderPool builders,
             DeliveryReports reports,
-            BooleanSupplier hasOneShard,
             Consumer<PartitionSender> onIdle) {
         this.config = config;
         this.connection = connection;
         this.builders = builders;
         this.reports = reports;
-        this.hasOneShard = hasOneShard;
         this.onIdle = onIdle;
     }
 
@@ -134,12 +130,9 @@ final class DeduplicatedSends {
                     }));
         }
 
-        /**
-         * Leaves a key's partition to the server, whose partition count is current. With several shards, that could
-         * cost a two-phase commit, so the producer relies on its stream to report added partitions.
-         */
+        /** Leaves a key's partition to the server, because an idle stream reports added partitions too late. */
         private OptionalInt partitionOf(Record record, int index) {
-            return record.key().isPresent() && !batch.isPinned(index) && hasOneShard.getAsBoolean()
+            return record.key().isPresent() && !batch.isPinned(index)
                     ? OptionalInt.empty()
                     : OptionalInt.of(sender.partition());
         }

@@ -42,8 +42,6 @@ final class PublishPipeline implements PublishSession.Owner {
 
         /** Adopts a higher partition count if one is waiting. Returns false if batches must first come to rest. */
         boolean tryUpdateLayout();
-
-        boolean hasOneShard();
     }
 
     /**
@@ -111,8 +109,7 @@ final class PublishPipeline implements PublishSession.Owner {
                 : ProducerEpochTracker.forRandomId(config.deliveryTimeout());
         this.session = new PublishSession(config.topic(), producerId, epochs, shard, connection, this);
         this.reports = reports;
-        this.deduplicated =
-                new DeduplicatedSends(config, connection, builders, reports, owner::hasOneShard, this::proceed);
+        this.deduplicated = new DeduplicatedSends(config, connection, builders, reports, this::proceed);
         this.retry = connection.backoff();
     }
 

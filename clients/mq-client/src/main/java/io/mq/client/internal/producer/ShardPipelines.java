@@ -202,11 +202,6 @@ public final class ShardPipelines implements PublishPipeline.Owner {
     }
 
     @Override
-    public boolean hasOneShard() {
-        return layout.shards == 1;
-    }
-
-    @Override
     public void ended(MqException why) {
         shutDown(why);
     }
