@@ -460,6 +460,14 @@ class ConsoleIT {
 
         browser.press("Settings").press("Edit settings").fill("Filter", "n = 7").check("group-edit-settings");
         browser.keys(ENTER).sees("Filter n = 7");
+
+        api.call("PUT", "groups/idlers", Map.of("topics", List.of("idle")));
+        api.call("POST", "topics/idle/messages", Map.of("payload", "", "headers", Map.of("n", "7")));
+        browser.press("Edit settings").fill("Filter", "n = 8").keys(ENTER).sees("loses 1 unread message");
+        browser.confirm("Save anyway").sees("Filter n = 8");
+
+        browser.open("groups").press("Create group").fill("Name", "idlers");
+        browser.keys(ENTER).sees("already exists").press("Cancel");
     }
 
     @Test
