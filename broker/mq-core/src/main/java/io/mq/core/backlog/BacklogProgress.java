@@ -8,6 +8,7 @@ import io.mq.core.command.queue.RestoreQueueCommand.OffsetRange;
 import io.mq.core.message.DeliveryState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Reads and restores the progress of a backlog, for the backup of a topic. Only the state machine's thread may restore. */
@@ -80,11 +81,16 @@ public final class BacklogProgress {
         }
     }
 
-    /** Also brings back a message that has left the queue, because it may have expired or been filtered just now. */
+    /**
+     * Also brings back a message that has left the queue without an ack, because it may have expired or been filtered
+     * just now.
+     */
     private boolean tryFail(Arrival message, Failure failure) {
         if (slots.covering(message.offset()) == null) {
             if (!backlog.hasReadUnderLock(message.offset())) {
                 early.add(message.offset());
+            } else if (backlog.finalStateOf(message.offset()).equals(Optional.of(DeliveryState.DONE))) {
+                return false;
             }
             backlog.add(message, false);
         }

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 
 /**
  * Gives messages the states that they had in a saved queue, without delivering them. It changes no message that is
- * leased, prepared, delayed, parked or dead. Returns the number of messages changed.
+ * leased, prepared, delayed, parked, dead or done. Returns the number of messages changed.
  */
 public record RestoreQueueCommand(QueueId queue, long now, List<Failed> failed, List<OffsetRange> finished)
         implements Command<Integer> {
