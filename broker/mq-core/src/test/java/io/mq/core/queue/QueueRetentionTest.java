@@ -110,6 +110,22 @@ class QueueRetentionTest extends QueueFixture {
         assertThat(statistics().deadDeleted()).isZero();
     }
 
+    @Test
+    void stoppedRedriveKeepsItsDeadLettersUntilItIsCancelled() {
+        publish(3, i -> record("invoice"));
+        settle(receive(3), Action.REJECT);
+        queues().operations()
+                .redrive(TOPIC, GROUP, new RedriveRequest(RedriveRequest.Action.START, List.of(), 1))
+                .join();
+        redrive(RedriveRequest.Action.STOP);
+
+        passRetention();
+
+        assertThat(redrive(RedriveRequest.Action.SHOW).remaining()).isEqualTo(2);
+        redrive(RedriveRequest.Action.CANCEL);
+        awaitCount(DeliveryState.DEAD, 0);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void groupCountsTheDeadLettersThatRetentionDeletes(boolean isOwnRetention) throws IOException {

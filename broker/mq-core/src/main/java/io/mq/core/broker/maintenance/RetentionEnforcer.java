@@ -1,7 +1,6 @@
 package io.mq.core.broker.maintenance;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
@@ -261,10 +260,10 @@ final class RetentionEnforcer {
         copies.copyBeforeRetention(id, newStart, users, () -> advance(target, newStart));
     }
 
-    /** Returns whether a running redrive may still need to read dead letters from this log. */
+    /** Returns whether a running or stopped redrive may still need to read dead letters from this log. */
     private static boolean isRedrivingFrom(PartitionId log, Backlog backlog) {
         return backlog.id().partition().topicId() != log.topicId()
-                && backlog.redriveProgress().state() == RedriveProgress.State.RUNNING;
+                && backlog.redriveProgress().remaining() > 0;
     }
 
     private long startOfPartition(Topic topic, PartitionId id, SegmentLog log) throws IOException {
