@@ -1,27 +1,36 @@
 package io.mq.core.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
 import io.mq.batch.Records;
 import io.mq.core.broker.group.SeekRequest;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.SeekEffect;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.admin.RedriveRequest;
+import io.mq.core.queue.lease.LeasedBatch;
 import io.mq.core.queue.lease.LeasedMessage;
+import io.mq.core.queue.lease.Selection;
+import io.mq.core.queue.lease.WorkRequest;
 import io.mq.core.queue.settle.Settlement.Action;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QueueSeekTest extends QueueFixture {
 
@@ -162,6 +171,66 @@ class QueueSeekTest extends QueueFixture {
         assertThat(drain()).containsExactly("b1");
         assertThat(explain(1).state()).isEqualTo(DeliveryState.SKIPPED);
         assertThat(statistics().count(DeliveryState.SKIPPED)).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void replayThatMustKeepAJobIsRefusedUntilTheUpgradeHasFinished(int offset) throws IOException {
+        fixture.restartAtLevel(FeatureLevels.RELEASE_0_6);
+        parkAKey();
+
+        for (boolean isDryRun : List.of(true, false)) {
+            assertThatThrownBy(() -> seek(at(offset), false, isDryRun)).hasMessageContaining("needs feature level 11");
+        }
+
+        assertThat(explain(0).state()).isEqualTo(DeliveryState.PARKED);
+        assertThat(drain()).isEmpty();
+        fixture.broker().cluster().upgrade().join();
+        seek(at(offset), false);
+        assertThat(drain()).containsExactly("b1");
+    }
+
+    @Test
+    void seekThatKeepsNothingWorksDuringAnUpgrade() throws IOException {
+        fixture.restartAtLevel(FeatureLevels.RELEASE_0_6);
+        parkAKey();
+
+        seek(StartPosition.LATEST, false, false);
+        assertThat(explain(0).state()).isEqualTo(DeliveryState.SKIPPED);
+        seek(StartPosition.EARLIEST, false, false);
+
+        assertThat(drain()).containsExactlyInAnyOrder("a1", "a2", "b1");
+    }
+
+    @Test
+    void consumerWithASelectorGetsTheReplayAroundTheJobsThatStayed() {
+        publish(keyed("a", "a1"), keyed("a", "a2"), keyed("a", "a3"), keyed("b", "b1"), keyed("b", "b2"));
+        settle(receive(1), Action.ACK);
+        settle(receive(1), Action.REJECT);
+        settle(receive(1), Action.PARK);
+        drain();
+        queues().operations()
+                .redrive(
+                        TOPIC,
+                        GROUP,
+                        new RedriveRequest(RedriveRequest.Action.START, List.of(new MessagePlace(0, 1)), 0))
+                .join();
+
+        seek(StartPosition.EARLIEST, false);
+
+        WorkRequest request = new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty())
+                .withSelection(Selection.parse("jms:region IS NULL", true, false));
+        List<String> texts = new ArrayList<>();
+        await().until(() -> {
+            List<LeasedMessage> some = queues().receive(request, 10, Duration.ZERO)
+                    .thenCompose(LeasedBatch::open)
+                    .join();
+            texts.addAll(texts(some));
+            some.forEach(job -> settle(List.of(job), Action.ACK));
+            return texts.size() >= 4;
+        });
+        assertThat(texts).containsExactlyInAnyOrder("a1", "a2", "b1", "b2").containsSubsequence("b1", "b2");
+        assertThat(explain(2).state()).isEqualTo(DeliveryState.PARKED);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.mq.batch.Record;
 import io.mq.batch.Records;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.backlog.RedriveProgress.State;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.RetryPolicy;
 import io.mq.core.queue.admin.DiscardRequest;
@@ -145,6 +146,19 @@ class TriageTest extends QueueFixture {
         fixture.restart();
         assertThat(afterASecond().redriven()).isEqualTo(10);
         assertThat(redrive(RedriveRequest.Action.RESUME)).isEqualTo(new RedriveProgress(State.RUNNING, 20, 80));
+    }
+
+    @Test
+    void redriveNeitherResumesNorSpeedsUpAnotherDuringAnUpgrade() throws IOException {
+        fixture.restartAtLevel(FeatureLevels.RELEASE_0_6);
+        startSlowRedrive();
+
+        start(places(99, 100), 0);
+        assertThat(afterASecond()).isEqualTo(new RedriveProgress(State.RUNNING, 20, 41));
+
+        redrive(RedriveRequest.Action.STOP);
+        assertThatThrownBy(() -> start(places(98, 99), 0)).hasMessageContaining("needs feature level 11");
+        assertThat(afterASecond()).isEqualTo(new RedriveProgress(State.STOPPED, 20, 41));
     }
 
     @Test
