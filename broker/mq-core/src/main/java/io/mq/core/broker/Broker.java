@@ -7,6 +7,7 @@ import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.fetch.MessageFetcher;
 import io.mq.core.broker.group.Consumers;
+import io.mq.core.broker.group.GroupStarter;
 import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.group.IdleGroups;
 import io.mq.core.broker.kafka.KafkaLogs;
@@ -171,6 +172,10 @@ public final class Broker implements Closeable {
 
     public Clients clients() {
         return monitoring.clients();
+    }
+
+    public GroupStarter groupStarter() {
+        return consuming.starter();
     }
 
     public Groups groups() {

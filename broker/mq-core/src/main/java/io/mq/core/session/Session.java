@@ -300,7 +300,15 @@ public final class Session {
                 Operation.ALTER,
                 Resource.topic(name),
                 () -> requireKeysSafe(name, partitions, change)
-                        .thenCompose(safe -> broker.topics().alter(name, partitions, change)));
+                        .thenCompose(safe -> alterAndStartGroups(name, partitions, change)));
+    }
+
+    private CompletableFuture<Topic> alterAndStartGroups(String name, int partitions, TopicConfig change) {
+        int before = partitionsOf(name);
+        return broker.topics()
+                .alter(name, partitions, change)
+                .thenCompose(altered ->
+                        broker.groupStarter().startLogGroups(altered, before).thenApply(started -> altered));
     }
 
     CompletableFuture<Void> requireKeysSafe(String name, int partitions, TopicConfig change) {

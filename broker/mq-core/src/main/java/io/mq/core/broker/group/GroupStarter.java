@@ -15,12 +15,15 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Topic;
 import io.mq.core.state.group.GroupOffset;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +34,11 @@ import java.util.stream.IntStream;
  * <p>Thread-safe and non-blocking. Disk reads run on the delivery threads.
  */
 public final class GroupStarter implements GroupStarts {
+
+    private static final Logger LOG = System.getLogger(GroupStarter.class.getName());
+
+    /** Bounds the commands that {@link #startLogGroups} has in flight. */
+    private static final int OFFSETS_AT_ONCE = 1000;
 
     private final Shards shards;
     private final DeliveryContext context;
@@ -94,6 +102,48 @@ public final class GroupStarter implements GroupStarts {
                                 || !shards.state().settings(group).isQueue()
                         ? CompletableFuture.completedFuture(null)
                         : begin(group, topic, offsets, stored -> {}));
+    }
+
+    /**
+     * Stores offset 0 in a topic's added partitions for each of its log groups. A Kafka consumer would otherwise start
+     * there at {@code auto.offset.reset}, and skip what was published before its next rebalance. Never fails, because
+     * the partitions exist already.
+     */
+    public CompletableFuture<Void> startLogGroups(Topic topic, int firstAdded) {
+        Map<PartitionId, Long> offsets = IntStream.range(firstAdded, topic.partitions())
+                .boxed()
+                .collect(Collectors.toMap(topic::partition, partition -> 0L));
+        List<String> groups = offsets.isEmpty()
+                ? List.of()
+                : shards.state().groups().stream()
+                        .filter(group -> readsAsLog(group, topic))
+                        .toList();
+        // The sequencer may block, so it must not be called on the journal's thread.
+        Function<String, CompletableFuture<Void>> start = group -> CompletableFuture.completedFuture(null)
+                .thenComposeAsync(
+                        ignored -> sequencer.change(
+                                group,
+                                () -> readsAsLog(group, topic)
+                                        ? store(group, topic, offsets, stored -> {})
+                                        : CompletableFuture.<Void>completedFuture(null)),
+                        context::execute);
+        return Chunks.inTurn(
+                        groups,
+                        Math.max(1, OFFSETS_AT_ONCE / Math.max(1, offsets.size())),
+                        some -> CompletableFuture.allOf(some.stream().map(start).toArray(CompletableFuture[]::new)))
+                .exceptionally(failure -> {
+                    LOG.log(
+                            Level.WARNING,
+                            "Kafka consumers may start at auto.offset.reset in the added partitions of topic '%s'"
+                                    .formatted(topic.name()),
+                            failure);
+                    return null;
+                });
+    }
+
+    private boolean readsAsLog(String group, Topic topic) {
+        return !shards.state().settings(group).isQueue()
+                && shards.state().topicsOf(group).stream().anyMatch(read -> read.id() == topic.id());
     }
 
     /** Returns the numbers of the topic's partitions that are not in the given set. */

@@ -1,0 +1,30 @@
+package io.mq.core.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.message.TopicConfig;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Without an offset, a Kafka consumer would skip the first messages of an added partition. */
+class AddedPartitionOffsetsTest extends SessionFixture {
+
+    private List<String> offsets(String group) {
+        return fixture.broker().groups().kafka().offsets(group).stream()
+                .map(offset -> offset.partition().partition() + "@" + offset.offset())
+                .toList();
+    }
+
+    @Test
+    void logGroupGetsAnOffsetOnlyInTheAddedPartitions() {
+        admin.createTopic("grown", 2, TopicConfig.DEFAULTS).join();
+        fixture.publish("grown", 0, "m");
+        admin.commit("reader", "grown", 0, 1, "").join();
+        admin.commit("other", "news", 0, 0, "").join();
+
+        admin.alterTopic("grown", 4, TopicConfig.DEFAULTS).join();
+
+        assertThat(offsets("reader")).containsExactlyInAnyOrder("0@1", "2@0", "3@0");
+        assertThat(offsets("other")).containsExactly("0@0");
+    }
+}
