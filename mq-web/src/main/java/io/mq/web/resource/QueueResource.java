@@ -70,6 +70,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -194,9 +195,18 @@ public class QueueResource {
             @QueryParam("pageToken") @DefaultValue("") String pageToken) {
         QueueSession queues = session.queues();
         Listing.Request request =
-                new Listing.Request(EnumNames.read("state", state, LISTED), parameters.toFilter(), pageSize, pageToken);
+                listing(state, parameters.toFilter(), pageSize).apply(pageToken);
         return loadPage(() -> queues.list(topic, group, request))
                 .thenCompose(page -> responder.sendJson(encoding, body -> QueuedMessageList.of(page, body)));
+    }
+
+    /** Returns the request for each page token. */
+    private static Function<String, Listing.Request> listing(String state, FailureFilter failure, int size) {
+        if (state.equalsIgnoreCase("redriven")) {
+            return token -> Listing.Request.ofRedriven(failure, size, token);
+        }
+        DeliveryState wanted = EnumNames.read("state", state, LISTED);
+        return token -> new Listing.Request(wanted, failure, size, token);
     }
 
     private CompletableFuture<Listing> loadPage(Supplier<CompletionStage<Listing>> page) {
@@ -219,13 +229,11 @@ public class QueueResource {
             @BeanParam FailureParameters parameters,
             @QueryParam("encoding") @DefaultValue("base64") Encoding encoding) {
         QueueSession queues = session.queues();
-        DeliveryState wanted = EnumNames.read("state", state, LISTED);
-        FailureFilter failure = parameters.toFilter();
+        Function<String, Listing.Request> request = listing(state, parameters.toFilter(), Export.PAGE_SIZE);
         return Export.send(
                 responder,
-                token -> loadPage(
-                        () -> queues.list(topic, group, new Listing.Request(wanted, failure, Export.PAGE_SIZE, token))
-                                .orTimeout(Export.PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)),
+                token -> loadPage(() -> queues.list(topic, group, request.apply(token))
+                        .orTimeout(Export.PAGE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)),
                 encoding);
     }
 

@@ -3,6 +3,7 @@ package io.mq.cli.backup;
 import io.mq.cli.message.InputMessage;
 import io.mq.cli.message.InputPlace;
 import io.mq.cli.message.Publisher;
+import io.mq.cli.message.Sink;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.ExitException;
@@ -60,15 +61,19 @@ public final class Backups {
             try (Progress progress = new Progress(shell, "saved")) {
                 SavedMessages log =
                         new SavedMessages(rest, mayHaveGrown ? describeAgain(topic) : topic, progress, onDamage);
+                Sink failed = message -> {
+                    log.noteSaved(message);
+                    lines.accept(message);
+                };
                 log.readInto(
                         message -> {
                             if (!schedules.isSaved(message)) {
-                                queues.insertBefore(message.partition(), message.offset(), lines);
+                                queues.insertBefore(message.partition(), message.offset(), failed);
                                 lines.accept(message);
                             }
                         },
                         shell.stop());
-                queues.insertRest(lines);
+                queues.insertRest(failed);
                 missing.set(log.missing());
             }
         });

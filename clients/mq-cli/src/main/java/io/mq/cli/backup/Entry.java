@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * {@code mqBackup}, so that {@code mq publish --json} can tell these lines from messages.
  */
 enum Entry {
-    /** {@code group}, {@code partition}, {@code message} as the progress route takes it, and any {@code edit}. */
+    /** {@code group}, {@code partition}, {@code message} as the progress route takes it, and any {@code edit}. With {@code redriven}, the message never expires, and may be in any state. */
     FAILED,
     /** {@code group}, {@code partition} and {@code finished}, as the progress route returns it. */
     FINISHED,

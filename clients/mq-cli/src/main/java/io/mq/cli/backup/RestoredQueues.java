@@ -6,6 +6,7 @@ import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
 import io.mq.cli.shell.StopRequest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -85,24 +86,8 @@ final class RestoredQueues {
             return;
         }
         message.with("offset", offset);
-        if (!line.has("edit")) {
-            collect(message, false);
-        } else if (message.text("state").equals("delayed")) {
-            // It was edited and redriven, and has failed again. Only dead and parked messages can be edited.
-            collect(Json.of("offset", offset).with("state", "parked").with("time", message.text("time")), true);
-            rest.send("PATCH", queue.below("messages", partition, offset), line.object("edit"));
-            Json place = Json.of("partition", partition).with("offset", offset);
-            rest.send("POST", queue.below("free"), Json.of("messages", List.of(place)));
-            collect(message, false);
-        } else {
-            collect(message, true);
-            rest.send("PATCH", queue.below("messages", partition, offset), line.object("edit"));
-        }
-    }
-
-    private void collect(Json failure, boolean sendsNow) {
-        failed.add(failure);
-        if (sendsNow || failed.size() == FAILED_MAX) {
+        failed.add(line);
+        if (line.has("edit") || failed.size() == FAILED_MAX) {
             flush();
         }
     }
@@ -124,17 +109,60 @@ final class RestoredQueues {
             return;
         }
         stop.check();
-        rest.send(
-                "POST",
-                queue.below("progress"),
-                Json.of("partition", partition).with("failed", failed).with("finished", finished));
-        failed.stream()
+        // Only dead and parked messages can be edited. Freeing one that is parked with a cause redrives it, which ends
+        // its expiry. It then gets its saved state, if it has failed again.
+        List<Json> setAside = new ArrayList<>();
+        List<Json> freed = new ArrayList<>();
+        List<Json> failedAgain = new ArrayList<>();
+        for (Json line : failed) {
+            Json message = line.object("message");
+            if (isRedriven(line)) {
+                setAside.add(Json.of("offset", message.number("offset"))
+                        .with("state", "parked")
+                        .with("cause", "attempts_exhausted")
+                        .with("time", Instant.now()));
+                freed.add(Json.of("partition", partition).with("offset", message.number("offset")));
+                if (SavedQueues.FAILED_STATES.contains(message.text("state"))) {
+                    failedAgain.add(message);
+                }
+            } else {
+                setAside.add(message);
+            }
+        }
+        send(setAside, List.of());
+        setAside.stream()
                 .filter(message -> message.text("state").equals("dead"))
-                .reduce((earlier, later) -> later)
-                .ifPresent(last -> awaitDeadLetter(last.number("offset")));
+                .mapToLong(message -> message.number("offset"))
+                .max()
+                .ifPresent(this::awaitDeadLetter);
+        for (Json line : failed) {
+            if (line.has("edit")) {
+                long offset = line.object("message").number("offset");
+                rest.send("PATCH", queue.below("messages", partition, offset), line.object("edit"));
+            }
+        }
+        if (!freed.isEmpty()) {
+            rest.send("POST", queue.below("free"), Json.of("messages", freed));
+        }
+        send(failedAgain, finished);
         failed.clear();
         finished.clear();
         finishedCount = 0;
+    }
+
+    /** A dead message needs another redrive anyway. In the backup of a node of 0.6.0, only an edit shows a redrive. */
+    private static boolean isRedriven(Json line) {
+        String state = line.object("message").text("state");
+        return line.has(SavedQueues.REDRIVEN) ? !state.equals("dead") : line.has("edit") && state.equals("delayed");
+    }
+
+    private void send(List<Json> messages, List<Json> ranges) {
+        if (!messages.isEmpty() || !ranges.isEmpty()) {
+            rest.send(
+                    "POST",
+                    queue.below("progress"),
+                    Json.of("partition", partition).with("failed", messages).with("finished", ranges));
+        }
     }
 
     /** The node writes dead letters in the background, in offset order. */

@@ -41,6 +41,7 @@ final class SavedMessages {
 
     private long saved;
     private long savedBeforeStart;
+    private long savedFromQueues;
 
     /**
      * @param topic the topic description returned by the node
@@ -156,8 +157,15 @@ final class SavedMessages {
         return topic.number("messages") + savedBeforeStart + ends.addedOffsets();
     }
 
+    /** Notes a message that could not be read here, but was saved from a queue group's listing. */
+    void noteSaved(CliMessage message) {
+        if (message.offset() >= startOffsets.getOrDefault(message.partition(), 0L)) {
+            savedFromQueues++;
+        }
+    }
+
     /** Returns how many of the expected messages could not be read, for example because they had expired. */
     long missing() {
-        return Math.max(0, expected() - saved);
+        return Math.max(0, expected() - saved - savedFromQueues);
     }
 }

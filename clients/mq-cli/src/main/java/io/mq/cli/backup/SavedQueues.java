@@ -6,6 +6,7 @@ import io.mq.batch.Record.Header;
 import io.mq.cli.message.CliMessage;
 import io.mq.cli.message.Content;
 import io.mq.cli.message.Encoding;
+import io.mq.cli.message.PartitionAndOffset;
 import io.mq.cli.message.Sink;
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
@@ -15,15 +16,17 @@ import io.mq.cli.shell.StopRequest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Reads the progress of queue groups for a backup: their failed messages, and the offsets that they have finished. A
+ * Reads the progress of queue groups for a backup: their failed and redriven messages, and the offsets that they have finished. A
  * message in neither list is delivered after the restore, so none is lost if it changes its state during the backup.
  *
  * <p>A failed message may have expired, or retention may have deleted it from the topic. Its content therefore waits in a
@@ -31,7 +34,12 @@ import java.util.function.Consumer;
  */
 final class SavedQueues {
 
-    private static final List<String> FAILED_STATES = List.of("delayed", "parked", "dead");
+    static final List<String> FAILED_STATES = List.of("delayed", "parked", "dead");
+    static final String REDRIVEN = "redriven";
+
+    /** The first listing marks the messages that have failed again. The last finds those redriven meanwhile. */
+    private static final List<String> LISTINGS = List.of(REDRIVEN, "delayed", "parked", "dead", REDRIVEN);
+
     private static final long DAMAGED = -1;
 
     private final RestClient rest;
@@ -53,10 +61,15 @@ final class SavedQueues {
     void read(Json group, Consumer<Json> file, StopRequest stop) {
         String name = group.text("name");
         Route queue = Route.of("topics", topic, "groups", name);
-        for (String state : FAILED_STATES) {
+        // A node of 0.6.0 or earlier has no such route, and lists no redriven messages.
+        boolean hasProgress = rest.find(queue.below("progress")).isPresent();
+        Set<PartitionAndOffset> seen = new HashSet<>();
+        for (String state : hasProgress ? LISTINGS : FAILED_STATES) {
             rest.forEach(queue.below("messages").with("state", state), "messages", Long.MAX_VALUE, listed -> {
                 stop.check();
-                readFailed(name, listed, file);
+                if (seen.add(CliMessage.of(topic, listed).place())) {
+                    readFailed(name, listed, state.equals(REDRIVEN), file);
+                }
             });
         }
         for (Json place : group.objects("partitions")) {
@@ -64,7 +77,7 @@ final class SavedQueues {
             Route progress = queue.below("progress").with("partition", partition);
             for (Optional<String> from = Optional.of("0"); from.isPresent(); ) {
                 stop.check();
-                // A node of 0.6.0 or earlier has no such route, so only the committed offset is known.
+                // Without the route, only the committed offset is known.
                 Json page = rest.find(progress.with("offset", from.get()))
                         .orElseGet(() -> Json.of(
                                 "finished", List.of(Json.of("offset", 0).with("endOffset", place.number("offset")))));
@@ -78,7 +91,7 @@ final class SavedQueues {
         }
     }
 
-    private void readFailed(String group, Json listed, Consumer<Json> file) {
+    private void readFailed(String group, Json listed, boolean isRedriven, Consumer<Json> file) {
         Json why = listed.object("explanation");
         CliMessage message = CliMessage.of(topic, listed);
         boolean isDamaged = message.content().headers().containsKey("mq.damaged")
@@ -95,7 +108,7 @@ final class SavedQueues {
         }
         Json failure = Json.of("offset", message.offset())
                 .with("state", why.text("state"))
-                .with("time", why.find("since").orElse(why.text("until")))
+                .with("time", why.find("since").or(() -> why.find("until")).orElse(null))
                 .with("attempts", why.number("attempts"))
                 .with("cause", why.find("cause").orElse(null))
                 .with("reason", why.find("reason").orElse(null));
@@ -104,6 +117,7 @@ final class SavedQueues {
                 .with("group", group)
                 .with("partition", message.partition())
                 .with("message", failure)
+                .with(REDRIVEN, isRedriven ? true : null)
                 .with("edit", listed.has("original") && !isDamaged ? edit(original, listed) : null));
     }
 

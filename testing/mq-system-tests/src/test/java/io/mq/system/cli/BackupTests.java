@@ -163,6 +163,33 @@ abstract class BackupTests extends WithNode {
         assertThat(run("consume NAME-copy -g NAME -e").ok()).isEqualTo("mended\n");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ready", "delayed"})
+    void redrivenJobOutlivesItsExpiryAndKeepsItsEdit(String state) {
+        run("topic create NAME").ok();
+        run("group create NAME --topic NAME --backoff 1h --backoff-max 1h").ok();
+        run("publish NAME", "poison\nplain\ndead\n").ok();
+        run("consume NAME -g NAME -n 3 --exec 'exit 65'");
+        awaitWithTimeout()
+                .until(() -> run("consume NAME.dlq -e").output().lines().count() == 3);
+        run("dead-letters edit NAME -m 0:0 --payload mended").ok();
+        run("dead-letters redrive NAME -m 0:0 -m 0:1").ok();
+        if (state.equals("delayed")) {
+            run("consume NAME -g NAME -n 2 --exec false");
+        }
+        run("topic alter NAME --ttl 1ms --yes").ok();
+        awaitWithTimeout().until(() -> run("message get NAME 2").status() == 1);
+
+        assertThat(run("backup save NAME file").failed(0)).doesNotContain("Not saved");
+        run("backup restore file NAME-copy --groups").ok();
+
+        assertThat(run("group why NAME NAME-copy 0:1").ok()).contains("is " + state);
+        if (state.equals("delayed")) {
+            run("group free NAME NAME-copy -m 0:0 -m 0:1").ok();
+        }
+        assertThat(run("consume NAME-copy -g NAME -e").ok().lines()).containsExactlyInAnyOrder("mended", "plain");
+    }
+
     /** The backup of a node of 0.6.0 can have spellings that are refused now. */
     @Test
     void refusedSpellingsOfAnEarlierReleaseAreRestored() throws IOException {

@@ -4,7 +4,11 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordCodec;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
+import io.mq.core.backlog.MessageAttributes;
+import io.mq.core.backlog.Status;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Expiry;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Topic;
@@ -68,23 +72,25 @@ final class Browser {
 
         Page(Listing.Request request) {
             this.request = request;
-            this.isWaiting = request.state() == DeliveryState.READY;
+            this.isWaiting = request.state() == DeliveryState.READY && !request.isRedriven();
             boolean takesAll = request.selector().isAll() && request.failure().equals(FailureFilter.ANY);
-            this.left = takesAll && !isWaiting ? request.size() : SCANNED_MAX;
+            this.left = takesAll && request.state() != DeliveryState.READY ? request.size() : SCANNED_MAX;
         }
 
         /** Returns false if the page ends before the partition does. */
         boolean tryAddAll(Backlog backlog, long from) {
             long next = backlog.next();
             try {
-                for (Item item : items(backlog, request.state(), from, left + 1)) {
+                for (Item item : items(backlog, request.statuses(), from, left + 1)) {
                     if (isWaiting && item.offset() >= next) {
                         break;
                     }
                     if (!tryMoveTo(item.offset())) {
                         return false;
                     }
-                    examine(backlog, item);
+                    if (!request.isRedriven() || isRedriven(item)) {
+                        examine(backlog, item);
+                    }
                 }
                 return !isWaiting || tryAddUnread(backlog, Math.max(from, next));
             } catch (SegmentNotCachedException miss) {
@@ -159,8 +165,22 @@ final class Browser {
         }
     }
 
+    /** Below feature level 11, a redrive leaves no mark but a copy that never expires. */
+    private boolean isRedriven(Item item) {
+        MessageAttributes attributes = item.attributes();
+        return attributes.ignoresTopicTtl()
+                || (attributes.isEdited() && !item.status().isParkedOrDead())
+                || (attributes.copy().isPresent()
+                        && attributes.expiresAt() == Expiry.NEVER
+                        && !context.host().hasLevel(FeatureLevels.RELEASE_0_7));
+    }
+
     static List<Item> items(Backlog backlog, DeliveryState state, long from, int max) {
-        return backlog.withLock(() -> Listing.Request.statusesOf(state).stream()
+        return items(backlog, Listing.Request.statusesOf(state), from, max);
+    }
+
+    private static List<Item> items(Backlog backlog, List<Status> statuses, long from, int max) {
+        return backlog.withLock(() -> statuses.stream()
                 .flatMap(status -> backlog.list(status, from, max).stream())
                 .sorted(Comparator.comparingLong(Item::offset))
                 .limit(max)

@@ -21,10 +21,12 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
      * A request for one page.
      *
      * @param state {@code READY} stands for all messages that wait for a consumer: ready, blocked and unread
+     * @param isRedriven whether to list instead the messages in any state that were redriven, or edited and freed
      * @param size the page size; 0 means 100
      * @param token the {@code nextToken} of the previous page; empty for the first page
      */
-    public record Request(DeliveryState state, FailureFilter failure, Filter selector, int size, String token) {
+    public record Request(
+            DeliveryState state, boolean isRedriven, FailureFilter failure, Filter selector, int size, String token) {
         private static final Pattern TOKEN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
 
         public Request {
@@ -41,11 +43,19 @@ public record Listing(List<ListedMessage> messages, String nextToken) {
         }
 
         public Request(DeliveryState state, FailureFilter failure, int size, String token) {
-            this(state, failure, Filter.ALL, size, token);
+            this(state, false, failure, Filter.ALL, size, token);
+        }
+
+        public static Request ofRedriven(FailureFilter failure, int size, String token) {
+            return new Request(DeliveryState.READY, true, failure, Filter.ALL, size, token);
         }
 
         public Request withSelector(String text) {
-            return new Request(state, failure, Filter.parseSelector(text), size, token);
+            return new Request(state, isRedriven, failure, Filter.parseSelector(text), size, token);
+        }
+
+        List<Status> statuses() {
+            return isRedriven ? List.of(Status.values()) : statusesOf(state);
         }
 
         static List<Status> statusesOf(DeliveryState state) {
