@@ -46,7 +46,7 @@ public final class MessageLine {
             "headerList");
 
     /** The members that the constructor expects as maps if they are objects. */
-    public static final Set<String> OBJECT_MEMBERS = Set.of("headers", "error");
+    public static final Set<String> OBJECT_MEMBERS = Set.of("headers", "error", "explanation");
 
     /** The member that the constructor expects as a list if it is an array, with a map for each object in it. */
     public static final String HEADER_LIST = "headerList";
@@ -177,7 +177,10 @@ public final class MessageLine {
                 && Stream.of("key", "payload").anyMatch(name -> text(name).contains("\ufffd"));
     }
 
-    /** Returns the message, without the members {@code ttl} and {@code dueAt}. */
+    /**
+     * Returns the message, without the members {@code ttl} and {@code dueAt}. A dead or parked message loses an expiry
+     * time that has passed, because a redrive would deliver it too.
+     */
     public Record record(String encoding) {
         if (Stream.of("payload", "key", "headers", HEADER_LIST).noneMatch(this::has)) {
             throw new InvalidMemberException("payload", "is missing; \"payload\": \"\" makes an empty message");
@@ -191,7 +194,7 @@ public final class MessageLine {
         if (tombstone.equals("true") && payload.hasRemaining()) {
             throw new InvalidMemberException("tombstone", "and payload are mutually exclusive; specify only one");
         }
-        return new Record(
+        Record record = new Record(
                 key,
                 payload,
                 HeaderLists.merge(headerList(), headers()),
@@ -199,6 +202,21 @@ public final class MessageLine {
                         ? OptionalLong.of(number("createTimeMillis", Long.MAX_VALUE))
                         : OptionalLong.empty(),
                 tombstone.equals("true"));
+        return isDeadOrParked(record) ? record.without(MessageLine::hasPassed) : record;
+    }
+
+    /** Recognizes a queue's export by REST and by the CLI, and a message of a dead-letter topic. */
+    private boolean isDeadOrParked(Record record) {
+        if (members.get("explanation") instanceof Map<?, ?> why) {
+            return Set.of("dead", "parked").contains(textOf(why.get("state")));
+        }
+        return has("attempts") || record.lastHeaderValue(Record.DEAD_LETTER_PREFIX + "cause") != null;
+    }
+
+    private static boolean hasPassed(Header header) {
+        return header.name().equals(Record.EXPIRES_HEADER)
+                && ExpiryHeaders.EPOCH_MILLIS.matcher(header.value()).matches()
+                && Long.parseLong(header.value()) <= System.currentTimeMillis();
     }
 
     private List<Header> headerList() {

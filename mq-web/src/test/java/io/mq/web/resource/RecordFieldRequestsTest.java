@@ -39,6 +39,23 @@ class RecordFieldRequestsTest extends RequestsThroughFollower {
     }
 
     @Test
+    void parkedMessageOutlivesItsExpiryTimeInAnImportAndAfterARedrive() {
+        call(201, "POST " + topic + "/messages", "{'payload':'eA=='}");
+        settle(post("receive", "{'wait': '10s'}"), "park");
+        call(200, "PATCH " + queue + "/messages/0/0", "{'headers': {'mq.expires': '1500000000000'}}");
+        assertThat(get(queue + "/messages?state=redriven")).doesNotContain("eA==");
+
+        call(201, "POST " + topic + "/messages/batch", get(queue + "/export?state=parked"));
+
+        assertThat(post("receive", "{'wait': '10s'}")).contains("'offset':1");
+        post("redrive", "{}");
+        assertThat(post("receive", "{'wait': '10s'}")).contains("'offset':0");
+        assertThat(get(queue + "/messages?state=redriven"))
+                .contains("'offset':0")
+                .doesNotContain("'offset':1");
+    }
+
+    @Test
     void rawResponseHasTheFieldsAsHttpHeaders() throws IOException {
         call(201, "POST " + topic + "/messages", "{" + MEMBERS + "}");
 

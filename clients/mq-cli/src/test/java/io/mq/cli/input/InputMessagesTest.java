@@ -53,6 +53,23 @@ class InputMessagesTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'attempts':1,'headers':{                         | 1500000000000  | false
+            'explanation':{'state':'dead'},'headers':{       | 1500000000000  | false
+            'explanation':{'state':'parked'},'headers':{     | 1500000000000  | false
+            'headers':{'mq.dead.cause':'rejected',           | 1500000000000  | false
+            'attempts':1,'headers':{                         | 99999999999999 | true
+            'explanation':{'state':'delayed'},'headers':{    | 1500000000000  | true
+            'headers':{                                      | 1500000000000  | true
+            """)
+    void onlyADeadOrParkedMessageLosesAnExpiryTimeThatHasPassed(String members, String time, boolean isKept)
+            throws IOException {
+        String line = "{'offset':1,'encoding':'utf8','payload':'job'," + members + "'mq.expires':'" + time + "'}}";
+
+        assertThat(read(line.replace('\'', '"')).get(0).contains(time)).isEqualTo(isKept);
+    }
+
+    @ParameterizedTest
     @CsvSource({"false, UTF8, YQ==, ''", "false, BASE64, YQ==, ''", "true, UTF8, {\"payload\":1}, {\"payload\":\""})
     void endlessMessageIsRefusedWithTheLimit(boolean json, Encoding given, String first, String start) {
         isJson = json;
