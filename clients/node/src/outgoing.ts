@@ -15,7 +15,7 @@ const FRAMING_BYTES = 12;
 /** The server cannot refuse a batch for these headers, and would ignore or misread any other value. */
 const EXPIRY_HEADERS = [
   ['mq.ttl', /^(0|[1-9]\d{0,14})$/, 'milliseconds'],
-  ['mq.expires', /^(0|[1-9]\d{12,14})$/, 'milliseconds since 1970'],
+  ['mq.expires', /^(0|[1-9]\d{12,14}|[4-9]\d{18})$/, 'milliseconds since 1970'],
 ] as const;
 
 export type Batch = pb.RecordBatch & { count: number };

@@ -85,3 +85,7 @@ test('arguments that would be ignored or misread are refused', async () => {
   ];
   for (const call of calls) await assert.rejects(async () => call(), /(Type|Range)Error: .* must/, String(call));
 });
+
+test('an expiry at the end of time is accepted', () => {
+  assert.doesNotThrow(() => new Outgoing('t', '', { headers: { 'mq.expires': '9223372036854775807' } }));
+});

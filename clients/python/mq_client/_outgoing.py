@@ -23,7 +23,7 @@ _CONTAINERS = (dict, list, tuple)
 # The server cannot refuse a batch for these headers, and would ignore or misread any other value.
 _EXPIRY_HEADERS = (
     ("mq.ttl", re.compile("0|[1-9][0-9]{0,14}"), "milliseconds"),
-    ("mq.expires", re.compile("0|[1-9][0-9]{12,14}"), "milliseconds since 1970"),
+    ("mq.expires", re.compile("0|[1-9][0-9]{12,14}|[4-9][0-9]{18}"), "milliseconds since 1970"),
 )
 _MAGIC = 0x0142514D
 _NO_TTL = 0x4C54544E

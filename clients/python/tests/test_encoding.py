@@ -24,6 +24,9 @@ class EncodingTest(unittest.TestCase):
             for _ in range(8):
                 state = (state >> 1) ^ (0x82F63B78 * (state & 1))
 
+    def test_expiry_at_the_end_of_time_is_accepted(self) -> None:
+        self.assertTrue(Outgoing("t", "", headers={"mq.expires": str(2**63 - 1)}).expires)
+
     def test_protobuf_reads_the_records(self) -> None:
         batch = encode_batch([Outgoing("t", b"x" * 20_000), Outgoing("t", ["é"], key="", ttl=timedelta(seconds=2))])
         self.assertEqual(list(pb.Records.FromString(batch.records).records), [

@@ -1,5 +1,6 @@
 package io.mq.client;
 
+import io.mq.batch.ExpiryHeaders;
 import io.mq.batch.Priority;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
@@ -102,21 +103,13 @@ public final class Message {
     public Message withHeader(Header header) {
         Surrogates.requirePaired("a header's name", Objects.requireNonNull(header.name(), "name"));
         Surrogates.requirePaired("a header's value", Objects.requireNonNull(header.value(), "value"));
-        if (header.name().equals(Record.EXPIRES_HEADER)) {
-            requireMatch(header, "0|[1-9][0-9]{12,14}", "milliseconds since 1970");
-        } else if (header.name().equals(Record.TTL_HEADER)) {
-            requireMatch(header, "0|[1-9][0-9]{0,14}", "milliseconds");
-        }
+        // The broker does not look into batches, and would ignore such a header.
+        ExpiryHeaders.findProblem(header).ifPresent(problem -> {
+            throw new IllegalArgumentException("the headers " + problem);
+        });
         List<Header> headers = new ArrayList<>(record.headers());
         headers.add(header);
         return new Message(record.withHeaders(List.copyOf(headers)), partition, deduplicationId);
-    }
-
-    /** The broker does not look into batches, and would ignore such a header. */
-    private static void requireMatch(Header header, String pattern, String unit) {
-        Arguments.require(
-                header.value().matches(pattern),
-                "header " + header.name() + " is '" + header.value() + "', expected " + unit);
     }
 
     /**

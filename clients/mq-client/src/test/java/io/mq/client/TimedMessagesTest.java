@@ -103,6 +103,8 @@ class TimedMessagesTest extends WithRealBroker {
         assertThatThrownBy(() -> Message.of("a").withHeader("mq.ttl", "1h")).hasMessageContaining("milliseconds");
         assertThatThrownBy(() -> Message.of("a").withHeader("mq.expires", "1900000000"))
                 .hasMessageContaining("since 1970");
+        assertThat(Message.of("a").withHeader("mq.expires", "" + Long.MAX_VALUE))
+                .isNotNull();
     }
 
     @Test
