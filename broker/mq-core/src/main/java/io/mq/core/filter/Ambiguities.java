@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,6 +35,7 @@ public final class Ambiguities {
     private static final Pattern OCTAL = Pattern.compile("0++[1-7][0-7]+");
 
     private static final Pattern FLOAT_SUFFIX = Pattern.compile("\\d+[dDfF]");
+    private static final Pattern FOREIGN_WILDCARD = Pattern.compile("[*?]|^\\^|\\$$");
     private static final Pattern PAYLOAD = Pattern.compile("(payload|\\$)(\\..*)?");
     private static final Pattern HEADER_PREFIX = Pattern.compile("headers?\\.(?=.)");
 
@@ -150,6 +152,8 @@ public final class Ambiguities {
                                 .or(() -> textAsNumber(i))
                                 .or(() -> secondsAsMillis(i))
                                 .or(() -> pathAsHeader(i))
+                                .or(() -> attemptZero(i))
+                                .or(() -> emptyRange(i))
                                 .or(() -> glob(i)))
                 .flatMap(Optional::stream)
                 .findFirst();
@@ -262,14 +266,14 @@ public final class Ambiguities {
         return Optional.empty();
     }
 
-    /** Finds {@code timestamp > 1769860800} and {@code timestamp > 20260131}, which match every message. */
+    /** Finds {@code timestamp > 1769860800}, {@code timestamp > 20260131} and {@code timestamp > 2026}, which match every message. */
     private Optional<Finding> secondsAsMillis(int i) {
         boolean isTime = at(i - 2).kind() == Kind.NAME
                 && TIMESTAMPS.contains(at(i - 2).value())
                 && at(i - 1).isOneOf(COMPARISONS)
                 && !at(i - 3).isOneOf(ARITHMETIC)
                 && !at(i + 1).isOneOf(ARITHMETIC);
-        if (!isTime || at(i).kind() != Kind.NUMBER || !at(i).value().matches("\\d{8,10}")) {
+        if (!isTime || at(i).kind() != Kind.NUMBER || !at(i).value().matches("20\\d\\d|\\d{8,10}")) {
             return Optional.empty();
         }
         return finding(
@@ -280,7 +284,49 @@ public final class Ambiguities {
                 "(" + at(i).value() + ")");
     }
 
-    /** Finds {@code $.total}, {@code payload.total} and {@code header.region}, except in a search, which reads JSON. */
+    /** Finds {@code attempt = 0}. */
+    private Optional<Finding> attemptZero(int i) {
+        boolean isZero = at(i - 2).kind() == Kind.NAME
+                && at(i - 2).value().equals("attempt")
+                && at(i - 1).is("=")
+                && at(i).kind() == Kind.NUMBER
+                && at(i).value().equals("0")
+                && !at(i - 3).isOneOf(ARITHMETIC)
+                && !at(i + 1).isOneOf(ARITHMETIC);
+        return isZero ? finding(i, i, "0 as an attempt that never happens; the first is 1", "(0)") : Optional.empty();
+    }
+
+    /** Finds {@code BETWEEN 10 AND 1} and {@code BETWEEN -1 AND -10}. */
+    private Optional<Finding> emptyRange(int i) {
+        int low = at(i + 1).is("-") ? i + 2 : i + 1;
+        int high = at(low + 2).is("-") ? low + 3 : low + 2;
+        if (!at(i).is("BETWEEN")
+                || !isDecimal(low)
+                || !at(low + 1).is("AND")
+                || !isDecimal(high)
+                || at(high + 1).isOneOf(ARITHMETIC)
+                || signedValue(low) <= signedValue(high)) {
+            return Optional.empty();
+        }
+        return finding(
+                i + 1,
+                low,
+                "%s as an empty range; write the lower bound first".formatted(shown(i, high)),
+                "(" + source(i + 1, low) + ")");
+    }
+
+    private boolean isDecimal(int i) {
+        return at(i).kind() == Kind.NUMBER && at(i).value().matches("\\d+(\\.\\d+)?");
+    }
+
+    private double signedValue(int i) {
+        return Double.parseDouble((at(i - 1).is("-") ? "-" : "") + at(i).value());
+    }
+
+    /**
+     * Finds {@code $.total}, {@code payload.total}, {@code header.region}, {@code partition} and a name with an
+     * invisible character, except in a search, which reads JSON.
+     */
     private Optional<Finding> pathAsHeader(int i) {
         String name = at(i).value();
         if (isSearch || at(i).kind() != Kind.NAME) {
@@ -291,6 +337,10 @@ public final class Ambiguities {
             remedy = "only a search reads the payload, so publish the value as a header";
         } else if (HEADER_PREFIX.matcher(name).lookingAt()) {
             remedy = "leave out the prefix " + name.substring(0, name.indexOf('.') + 1) + " and write only the name";
+        } else if (name.equals("partition") || name.equals("offset")) {
+            remedy = "a filter cannot read a message's " + name;
+        } else if (name.codePoints().anyMatch(Character::isIdentifierIgnorable)) {
+            remedy = "it has an invisible character, so type it again";
         } else {
             return Optional.empty();
         }
@@ -302,17 +352,20 @@ public final class Ambiguities {
                 '"' + name + '"');
     }
 
-    /** Finds {@code LIKE 'order*'}. */
+    /** Finds {@code LIKE 'order*'}, {@code LIKE 'order?'} and {@code LIKE '^order$'}. */
     private Optional<Finding> glob(int i) {
         String pattern = at(i + 1).value();
-        if (!at(i).is("LIKE") || at(i + 2).is("ESCAPE") || !pattern.contains("*") || pattern.matches("(?s).*[%_].*")) {
+        Matcher wildcard = FOREIGN_WILDCARD.matcher(pattern);
+        if (!at(i).is("LIKE") || at(i + 2).is("ESCAPE") || !wildcard.find() || pattern.matches("(?s).*[%_].*")) {
             return Optional.empty();
         }
+        String remedy = wildcard.group().equals("*")
+                ? shown(i + 1, i + 1).replace('*', '%') + " to match any characters there"
+                : "_ for one character and % for any number of them";
         return finding(
                 i,
                 i + 1,
-                "* as an ordinary character; write %s to match any characters there, or compare with ="
-                        .formatted(shown(i + 1, i + 1).replace('*', '%')),
+                "%s as an ordinary character; write %s, or compare with =".formatted(wildcard.group(), remedy),
                 "IN (" + source(i + 1, i + 1) + ")");
     }
 

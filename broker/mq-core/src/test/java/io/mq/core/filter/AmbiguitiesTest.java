@@ -55,6 +55,14 @@ class AmbiguitiesTest {
             payload.a = 1             | only a search reads          | "payload.a" = 1
             headers.a = 1             | leave out the prefix         | "headers.a" = 1
             star LIKE 'x*'            | write 'x%'                   | star IN ('x*')
+            star NOT LIKE '^x'        | ^ as an ordinary character   | star NOT IN ('^x')
+            star NOT LIKE 'x?'        | _ for one character          | star NOT IN ('x?')
+            timestamp < 2026          | in milliseconds              | timestamp < (2026)
+            partition IS NULL         | cannot read a message's      | "partition" IS NULL
+            offset IS NULL            | cannot read a message's      | "offset" IS NULL
+            NOT attempt = 0           | the first is 1               | NOT attempt = (0)
+            a NOT BETWEEN 10 AND 1.5  | the lower bound first        | a NOT BETWEEN (10) AND 1.5
+            a NOT BETWEEN -1 AND -9   | the lower bound first        | a NOT BETWEEN (-1) AND -9
             """)
     void newFilterIsRefusedWithTheRightSpellingAndAStoredOneKeepsItsMeaning(
             String filter, String advice, String equivalent) {
@@ -78,6 +86,9 @@ class AmbiguitiesTest {
                 "id = 'a-b''c-d'",
                 "n > 1e-3 OR n < 1.E-3 OR n = -5",
                 "n BETWEEN-5 and-1",
+                "n BETWEEN 7 AND 7 OR n BETWEEN 9 AND 2 * 5 OR n BETWEEN 9 - 8 AND 2 OR attempt - 1 = 0",
+                "\"offset\" > 5 AND mq.dead.partition = 0 AND a LIKE 'why?%' AND a LIKE 'a$b^c'",
+                "jms:partition = 0 AND n BETWEEN 2 AND 1",
                 "month = 07 OR n = 007 OR n = 010.5 OR n = 0x1F OR n = 5L",
                 "a < b AND +a = b AND a = b + 1 AND a + 1 = b AND attempt = last AND a > \"b-c\"",
                 "timestamp > 1769860800000 OR timestamp > 1769860800 * 1000 OR timestamp > 0",
@@ -88,6 +99,12 @@ class AmbiguitiesTest {
     void clearFilterIsAccepted(String filter) {
         assertThat(Filter.parseSelector(filter).text()).isEqualTo(filter);
         assertThat(Ambiguities.warning(filter)).isEmpty();
+    }
+
+    @Test
+    void nameWithAnInvisibleCharacterNeedsQuotes() {
+        assertThatThrownBy(() -> Filter.parseSelector("a\u200b = 8")).hasMessageContaining("invisible character");
+        assertThat(Ambiguities.warning("\"a\u200b\" = 8")).isEmpty();
     }
 
     @Test
