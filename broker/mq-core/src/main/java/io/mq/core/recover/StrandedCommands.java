@@ -75,6 +75,7 @@ import io.mq.core.command.transaction.TransactionParts;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.state.ShardState;
+import io.mq.core.storage.SegmentLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,7 +96,6 @@ final class StrandedCommands {
             DeleteFencedGroupCommand.class,
             ElectCoordinatorCommand.class,
             SetGroupIdCommand.class,
-            SeekCommand.class,
             UseMasterKeyCommand.class,
             RaiseLevelCommand.class,
             AbortCommand.class,
@@ -168,6 +168,7 @@ final class StrandedCommands {
                 .onEach(DROPPED, command -> {})
                 .on(CommitOffsetCommand.class, this::commit)
                 .on(SetOffsetsCommand.class, this::setOffsets)
+                .on(SeekCommand.class, this::seek)
                 .on(WriteMembershipCommand.class, this::fence)
                 .on(TrimCommand.class, this::trim)
                 .on(PurgeQueueCommand.class, this::purge)
@@ -194,6 +195,23 @@ final class StrandedCommands {
                         .map(offset -> new SetOffsetsCommand.Offset(each.partition(), offset, each.metadata())))
                 .toList();
         apply(new SetOffsetsCommand(set.coordinator(), set.group(), capped, set.mayRewind(), set.committedAt()));
+    }
+
+    private void seek(SeekCommand seek) {
+        List<SeekCommand.Target> capped = seek.targets().stream()
+                .flatMap(each -> beforeCopiedBatches(each.partition(), offsetOf(seek, each)).stream()
+                        .map(offset -> new SeekCommand.Target(each.partition(), offset)))
+                .toList();
+        apply(new SeekCommand(seek.group(), seek.soughtAt(), capped, seek.mode()));
+    }
+
+    /** A group whose offset is lost would start at the target, and so drop the older jobs that a replay keeps. */
+    private long offsetOf(SeekCommand seek, SeekCommand.Target target) {
+        boolean isUnknown =
+                state.offsets().find(seek.group(), target.partition()).isEmpty();
+        return isUnknown && !seek.mode().skips()
+                ? state.logs().find(target.partition()).map(SegmentLog::start).orElse(0L)
+                : target.offset();
     }
 
     /** The records may depend on lost ones, but the epoch must still refuse the commits of a deposed coordinator. */
