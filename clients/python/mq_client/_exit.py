@@ -3,14 +3,16 @@
 import atexit
 import os
 import sys
+import threading
 from functools import cache
 from importlib import import_module
-from typing import Any, Protocol
+from typing import Any, NoReturn, Protocol
 from weakref import WeakSet
 
 from ._retry import log
 
 _RESULT_SENDERS = (("multiprocessing.pool", "worker"), ("concurrent.futures.process", "_sendback_result"))
+_OS_EXIT_SECONDS_MAX = 30
 
 
 class Buffer(Protocol):
@@ -27,6 +29,7 @@ _abandoned: dict[int, Exception] = {}  # By process id.
 def watch(buffer: Buffer) -> None:
     """Includes a buffer in the flushes of the current process."""
     _buffers.add(buffer)
+    _flush_before_os_exit()
     if (multiprocessing := sys.modules.get("multiprocessing")) and multiprocessing.parent_process():
         _watch_child()
 
@@ -91,6 +94,23 @@ def _flush_at_exit() -> None:
 
 
 @cache
+def _flush_before_os_exit() -> None:
+    """`os._exit` runs no exit handler, but it is how the forked children of RQ and Celery normally end."""
+    end = os._exit
+
+    def flush_and_end(status: int) -> NoReturn:
+        try:
+            # A watchdog must be able to end a process whose event loop hangs.
+            threading.Timer(_OS_EXIT_SECONDS_MAX, end, [status or 1]).start()
+            if not _try_last_flush():
+                status = status or 1
+        finally:
+            end(status)
+
+    os._exit = flush_and_end
+
+
+@cache
 def _watch_child() -> None:
     """Hooks into a child of multiprocessing, which has no public way to run code at the following two points."""
     _flush_after_threads(import_module("multiprocessing.util"))
@@ -99,7 +119,7 @@ def _watch_child() -> None:
 
 
 def _flush_after_threads(util: Any) -> None:
-    """A forked child waits for its threads, flushes its output, and ends by `os._exit` without any exit handler.
+    """Every kind of child waits for its threads, and then flushes its output.
 
     The wait cannot be the hook, because it may have begun before a thread enqueues the first message.
     """

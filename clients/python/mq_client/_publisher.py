@@ -104,11 +104,11 @@ class Publisher:
             raise failure
 
     def flush_blocking(self, *, is_last: bool) -> None:
-        if self._pid != os.getpid():
+        if self._pid != os.getpid() or (self._finished_bytes == self._submitted_bytes and not self._failure):
             return
         if self._home.is_in_background():
             shared_loop_thread().wait(self.flush)
-        elif is_last and (self._failure or self._finished_bytes < self._submitted_bytes):
+        elif is_last:
             raise self._failure or RuntimeError("the event loop that entered a client has stopped before it was closed")
 
     async def close(self) -> None:
@@ -125,6 +125,12 @@ class Publisher:
             self._topics[message.topic].add(message)
 
     def _finish(self, message: Outgoing, outcome: _Outcome) -> None:
+        # The failure is set first, because `flush_blocking` reads it and the counters from another thread.
+        if message.enqueued and not self._failure and isinstance(outcome, Exception):
+            log.warning("An enqueued message for '%s' has failed: %s", message.topic, outcome)
+            self._failure = outcome
+            if _exit.has_flushed:
+                _exit.fail()
         self._finished += 1
         self._finished_bytes += message.size + _OVERHEAD_BYTES
         self._room.set()
@@ -133,11 +139,6 @@ class Publisher:
                 flush.remaining -= 1
                 if not flush.remaining:
                     flush.done.set()
-        if message.enqueued and not self._failure and isinstance(outcome, Exception):
-            log.warning("An enqueued message for '%s' has failed: %s", message.topic, outcome)
-            self._failure = outcome
-            if _exit.has_flushed:
-                _exit.fail()
         if message.confirmation:
             message.confirmation.set_result(outcome if isinstance(outcome, Exception) else None)
         if isinstance(message.future, asyncio.Future) and message.future.get_loop() is not asyncio.get_running_loop():

@@ -60,6 +60,16 @@ class ExitTest(unittest.TestCase):
         self.assertEqual(result.stdout.split(), "fork 0 1 forkserver 0 1 spawn 0 1".split(), result.stderr)
         self.assertEqual(result.stderr.count("not all enqueued messages were stored"), 3)
 
+    def test_os_exit_stores_the_messages_or_fails(self) -> None:
+        result = self.run_main("""
+            for payload, status in ("job", 0), ("recycled", 155), ("invalid", 0):
+                if not os.fork():
+                    enqueue(payload)
+                    os._exit(status)
+                print(os.waitstatus_to_exitcode(os.wait()[1]), flush=True)
+        """)
+        self.assertEqual(result.stdout.split(), "job 0 recycled 155 1".split(), result.stderr)
+
     def test_child_stores_what_its_last_thread_enqueues(self) -> None:
         result = self.run_main("""
             def target():

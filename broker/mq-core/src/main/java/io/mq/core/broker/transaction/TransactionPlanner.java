@@ -242,7 +242,10 @@ public final class TransactionPlanner {
             Publish publish = request.publishes().get(index);
             Topic topic = state.requireTopic(publish.topic());
             Duration delay = publish.due().from(now);
-            if (byShard.isEmpty() && publish.partition().isEmpty()) {
+            // A request without an id needs no fixed coordinator, which could cost it a two-phase commit.
+            if (byShard.isEmpty()
+                    && publish.partition().isEmpty()
+                    && request.id().isPresent()) {
                 byShard.put(coordinatorFor(request, topic), new ShardDraft());
             }
             Optional<DeduplicationId> id = publish.deduplicationId();
