@@ -971,8 +971,8 @@ paths:
       tags: [queues]
       summary: "Mark messages as finished, delayed, parked or dead, as `mq backup restore` does"
       description: |
-        The group must already read the topic. A message that is leased, prepared, delayed, parked or dead stays as it is, so
-        the request is safe to repeat. `failed` is applied before `finished`.
+        The group must already read the topic. A message that is leased, prepared, delayed, parked, dead or acked stays as it is,
+        so the request is safe to repeat. `failed` is applied before `finished`.
       parameters:
         - $ref: '#/components/parameters/topic'
         - $ref: '#/components/parameters/group'

@@ -53,7 +53,7 @@ record PlanConsoleChecks(Browser browser, Api api) {
         Map<String, ?> retry = Map.of("token", last.get("token"), "action", "nack", "delay", "1h");
         api.call("POST", "topics/errands/groups/runners/settle", Map.of("results", List.of(retry)));
         browser.open("groups/runners/messages?state=delayed&message=0:2").press("Skip");
-        browser.sees("Skip these messages?").confirm("Skip").sees("Skipped 1 message");
+        browser.sees("Skip these messages?", "skips 1 message").press("Skip").sees("Skipped 1 message");
     }
 
     void deadLettersOutsideThePlanStay() {
