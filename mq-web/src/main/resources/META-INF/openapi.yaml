@@ -2517,8 +2517,8 @@ components:
     state:
       name: state
       in: query
-      description: The state of the messages
-      schema: { type: string, enum: [leased, delayed, blocked, parked, dead, prepared], default: dead }
+      description: "The state of the messages. `redriven` selects those in any state that were redriven, or edited and freed"
+      schema: { type: string, enum: [leased, delayed, blocked, parked, dead, prepared, redriven], default: dead }
     search:
       name: search
       in: query

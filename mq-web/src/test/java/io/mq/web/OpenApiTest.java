@@ -228,7 +228,8 @@ class OpenApiTest {
                     .isEqualTo(within == null ? Long.MAX_VALUE : within.max());
             if (component.getGenericType() instanceof ParameterizedType list
                     && list.getActualTypeArguments()[0] instanceof Class<?> element
-                    && element.isRecord()) {
+                    && element.isRecord()
+                    && at(schema, "properties", name, "readOnly") == null) {
                 assertMembers(where + " " + name, element, at(schema, "properties", name, "items"));
             }
             if (component.getType().isRecord()) {

@@ -392,7 +392,7 @@ public final class GroupJson {
             @Schema(nullable = true, description = PlanJson.PLAN)
             String plan,
 
-            @Schema(nullable = true, description = PlanJson.EFFECTS)
+            @Schema(nullable = true, readOnly = true, description = PlanJson.EFFECTS)
             List<PlanEffect> effects) {
 
         public static GroupConfig of(Planned<GroupSettings> change) {

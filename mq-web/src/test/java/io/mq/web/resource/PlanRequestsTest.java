@@ -51,7 +51,10 @@ class PlanRequestsTest extends RequestsThroughFollower {
         String seek = "POST " + group + "/seek";
         String replay = "{'topic': '" + name + "', 'to': 'earliest', %s}";
         String shown = call(200, seek, replay.formatted("'dryRun': true"));
-        assertThat(shown).contains("runs 2 finished jobs again.", "Keeps 1 dead letter");
+        assertThat(shown)
+                .contains(
+                        "runs 2 finished jobs again, including any that were skipped or cancelled.",
+                        "Keeps 1 dead letter");
         assertThat(call(200, seek, "{'allTopics': true, 'to': 'latest', 'dryRun': true}"))
                 .contains("skips 1 unsettled job.");
 

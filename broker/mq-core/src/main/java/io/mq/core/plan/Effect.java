@@ -24,6 +24,8 @@ public record Effect(Kind kind, long count, String text) {
         REDRIVEN,
         SETTING,
         HIDDEN_GROUPS,
+        /** Never shown; see {@link Effect#reach}. */
+        REACH,
         /** Says that the plan accepts growing counts. */
         IN_USE,
         /** Harmless, such as what is kept. */
@@ -38,6 +40,16 @@ public record Effect(Kind kind, long count, String text) {
     /** Creates an effect whose sentence has the count and the noun in place of its {@code {}}. */
     public static Effect of(Kind kind, long count, String noun, String sentence) {
         return new Effect(kind, count, sentence.replace("{}", counted(count, noun)));
+    }
+
+    /**
+     * Marks how far an action's losses reach. Counts alone would let a confirmation drop new messages in place of the
+     * shown ones, if consumers have processed those meanwhile.
+     *
+     * @param offsets the sum of the offsets before which messages are lost
+     */
+    public static Effect reach(long offsets) {
+        return new Effect(Kind.REACH, offsets, "");
     }
 
     public static String counted(long count, String noun) {

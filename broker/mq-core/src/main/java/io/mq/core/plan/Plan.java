@@ -28,8 +28,11 @@ import java.util.stream.Stream;
 public final class Plan {
 
     /** The kinds that grow together while producers and consumers run. */
-    private static final Set<Kind> TRAFFIC =
-            EnumSet.of(Kind.MESSAGES, Kind.SCHEDULED, Kind.UNREAD, Kind.UNSETTLED, Kind.REPEATED, Kind.HIDDEN_GROUPS);
+    private static final Set<Kind> TRAFFIC = EnumSet.of(
+            Kind.MESSAGES, Kind.SCHEDULED, Kind.UNREAD, Kind.UNSETTLED, Kind.REPEATED, Kind.HIDDEN_GROUPS, Kind.REACH);
+
+    /** The kinds whose {@linkplain Effect#reach reach} matters. */
+    private static final Set<Kind> LOSSES = EnumSet.of(Kind.MESSAGES, Kind.UNREAD, Kind.UNSETTLED);
 
     /** Keeps a refusal within gRPC's limit for metadata. */
     private static final int REFUSAL_CHARS_MAX = 1000;
@@ -53,7 +56,12 @@ public final class Plan {
         Map<Kind, Long> totals = new EnumMap<>(Kind.class);
         counted.forEach(each -> totals.merge(each.kind(), each.count(), Long::sum));
         totals.remove(Kind.NOTE);
-        return new Plan(totals.isEmpty() ? List.of() : counted, new PlanToken(fingerprint(subject), totals, bound));
+        if (LOSSES.stream().noneMatch(totals::containsKey)) {
+            totals.remove(Kind.REACH);
+        }
+        List<Effect> shown =
+                counted.stream().filter(each -> each.kind() != Kind.REACH).toList();
+        return new Plan(totals.isEmpty() ? List.of() : shown, new PlanToken(fingerprint(subject), totals, bound));
     }
 
     private static long fingerprint(Stream<?> subject) {

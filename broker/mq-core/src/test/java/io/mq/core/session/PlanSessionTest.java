@@ -33,6 +33,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PlanSessionTest extends SessionFixture {
 
@@ -75,6 +77,25 @@ class PlanSessionTest extends SessionFixture {
                         new SeekRequest(group, "news", OptionalInt.empty(), to, confirmation.isDryRun()),
                         false,
                         confirmation.plan());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void planDoesNotCoverAsManyOtherMessages(boolean deletesGroup) {
+        commit("g", 0);
+        publish(2);
+        Action action = deletesGroup
+                ? confirmation -> admin.plans().deleteGroup("g", confirmation)
+                : seek("g", StartPosition.LATEST);
+        Plan shown = action.plan();
+        commit("g", 2);
+        publish(2);
+
+        Plan next = action.refusalOf(shown);
+
+        assertThat(texts(next)).containsAll(texts(shown)).last().asString().startsWith("Messages keep flowing");
+        publish(1);
+        action.confirm(next);
     }
 
     private <T> Action alter(TopicSetting<T> setting, T value) {
@@ -242,7 +263,7 @@ class PlanSessionTest extends SessionFixture {
         Plan plan = skip.plan();
         assertThat(texts(plan)).containsExactly("Group 'g' skips 2 unread messages.");
         publishKeys("b");
-        skip.confirm(plan);
+        assertThat(texts(skip.refusalOf(plan))).startsWith("Group 'g' skips 2 unread messages.");
     }
 
     @Test
@@ -260,7 +281,7 @@ class PlanSessionTest extends SessionFixture {
 
         seek("w", StartPosition.LATEST).apply(Confirmation.NONE).join();
         assertThat(texts(seek("w", StartPosition.EARLIEST).plan()))
-                .containsExactly("Group 'w' runs 3 finished jobs again.");
+                .containsExactly("Group 'w' runs 3 finished jobs again, including any that were skipped or cancelled.");
     }
 
     @Test

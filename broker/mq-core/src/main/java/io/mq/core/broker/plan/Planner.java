@@ -26,6 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Predicts the effects of destructive actions from this node's state, which the caller must have brought up to date.
@@ -80,10 +82,18 @@ public final class Planner {
                     new Effect(Kind.TOPIC, 1, "Deletes topic '%s'.".formatted(topic.name())),
                     deletes(description.messages(), isCompacted),
                     Effect.of(Kind.SCHEDULED, description.scheduled(), "scheduled message", "Deletes {}."),
-                    Effect.of(Kind.SCHEDULES, schedules, "repeating schedule", "Deletes {}.")));
+                    Effect.of(Kind.SCHEDULES, schedules, "repeating schedule", "Deletes {}."),
+                    reachOf(Stream.of(topic))));
             effects.addAll(losses.effects(isGroupVisible));
             return effects;
         });
+    }
+
+    private Effect reachOf(Stream<Topic> topics) {
+        return Effect.reach(topics.flatMapToLong(topic -> IntStream.range(0, topic.partitions())
+                        .mapToLong(
+                                i -> state.requireLog(topic, topic.partition(i)).end()))
+                .sum());
     }
 
     private static Effect deletes(long messages, boolean isUpperBound) {
@@ -107,7 +117,8 @@ public final class Planner {
             for (String group : groups) {
                 state.topicsOf(group).forEach(topic -> addAll(group, topic, scan, losses));
             }
-            List<Effect> effects = new ArrayList<>(List.of(deletion));
+            List<Effect> effects = new ArrayList<>(List.of(
+                    deletion, reachOf(groups.stream().flatMap(group -> state.topicsOf(group).stream()))));
             effects.addAll(losses.effects(any -> true));
             return effects;
         });
@@ -189,7 +200,22 @@ public final class Planner {
         effects.addAll(losses.effects(any -> true));
         effects.add(GroupLosses.hidden(purged.hiddenGroups()));
         effects.add(Effect.of(Kind.NOTE, purged.scheduled(), "scheduled message", "Keeps {}."));
+        effects.add(keptByRedrives(purged.groups().stream()
+                .flatMap(group -> purged.partitions().stream()
+                        .flatMap(each ->
+                                state
+                                        .storedBacklog(
+                                                group.name(),
+                                                each.topic(),
+                                                each.id().partition())
+                                        .stream()))));
         return effects;
+    }
+
+    private static Effect keptByRedrives(Stream<Backlog> backlogs) {
+        long waiting = backlogs.mapToLong(backlog -> backlog.redriveProgress().remaining())
+                .sum();
+        return Effect.of(Kind.NOTE, waiting, "job", "Does not stop the redrive of {}.");
     }
 
     private <T> CompletableFuture<T> compute(Supplier<T> work) {

@@ -23,6 +23,7 @@ final class SeekEffects {
         Surplus ofRepeated = Surplus.NONE;
         Surplus ofEarlier = Surplus.NONE;
         int added = 0;
+        long reach = 0;
         for (TopicSeekResult each : dryRuns) {
             Topic topic = each.topic().topic();
             if (read.stream().noneMatch(known -> known.id() == topic.id())) {
@@ -33,6 +34,7 @@ final class SeekEffects {
                 PartitionId id = topic.partition(sought.partition());
                 SeekEffect effect = isQueue ? sought.effect() : ofLogGroup(state, topic, sought);
                 sum = sum.plus(effect);
+                reach += sought.offset();
                 ofRepeated = ofRepeated.plus(scan.ofFinished(group, topic, id, sought.offset(), effect.repeated()));
                 ofEarlier = ofEarlier.plus(scan.ofUnread(group, topic, id, sought.offset()));
             }
@@ -42,12 +44,18 @@ final class SeekEffects {
         if (!isQueue) {
             return List.of(
                     start,
+                    Effect.reach(reach),
                     ofRepeated.effect(Kind.REPEATED, sum.repeated(), "message", name + "reads {} again."),
                     ofEarlier.effect(Kind.UNREAD, sum.skipped(), "unread message", name + "skips {}."));
         }
         return List.of(
                 start,
-                ofRepeated.effect(Kind.REPEATED, sum.repeated(), "finished job", name + "runs {} again."),
+                Effect.reach(reach),
+                ofRepeated.effect(
+                        Kind.REPEATED,
+                        sum.repeated(),
+                        "finished job",
+                        name + "runs {} again, including any that were skipped or cancelled."),
                 Effect.of(Kind.REPEATED, sum.restarted(), "running or retrying job", "Starts {} anew."),
                 ofEarlier.effect(Kind.UNSETTLED, sum.skipped(), "unsettled job", name + "skips {}."),
                 ofEarlier.effect(Kind.NOTE, sum.kept(), "unsettled job", "Keeps {} from before that position."),
