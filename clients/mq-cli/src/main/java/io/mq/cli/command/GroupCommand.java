@@ -360,13 +360,7 @@ public record GroupCommand(CliInvocation call) {
     void delete(
             @Parameters(paramLabel = "GROUP") String name,
             @Option(names = "--dry-run", description = "Show the effects, and change nothing.") boolean isDryRun) {
-        PlannedChange deletion = new PlannedChange(call, "DELETE", Route.of("groups", name), null);
-        if (isDryRun) {
-            deletion.reportDryRun();
-            return;
-        }
-        deletion.run("Delete group '" + name + "'");
-        call.done(Json.of("deleted", name), "Deleted group '" + name + "'.");
+        PlannedChange.delete(call, "group", name, isDryRun);
     }
 
     @Command(name = "prune", description = "Delete idle groups and their committed offsets.")

@@ -25,6 +25,17 @@ final class PlannedChange {
         this.body = body;
     }
 
+    /** @param kind {@code topic} or {@code group} */
+    static void delete(CliInvocation call, String kind, String name, boolean isDryRun) {
+        PlannedChange deletion = new PlannedChange(call, "DELETE", Route.of(kind + "s", name), null);
+        if (isDryRun) {
+            deletion.reportDryRun();
+            return;
+        }
+        deletion.run("Delete " + kind + " '" + name + "'");
+        call.done(Json.of("deleted", name), "Deleted " + kind + " '" + name + "'.");
+    }
+
     Json dryRun() {
         return send("dryRun", true, this::request);
     }

@@ -251,13 +251,7 @@ public record TopicCommand(CliInvocation call) {
     void delete(
             @Parameters(paramLabel = "TOPIC") String name,
             @Option(names = "--dry-run", description = "Show the effects, and change nothing.") boolean isDryRun) {
-        PlannedChange deletion = new PlannedChange(call, "DELETE", Route.of("topics", name), null);
-        if (isDryRun) {
-            deletion.reportDryRun();
-            return;
-        }
-        deletion.run("Delete topic '" + name + "'");
-        call.done(Json.of("deleted", name), "Deleted topic '" + name + "'.");
+        PlannedChange.delete(call, "topic", name, isDryRun);
     }
 
     @Command(name = "purge", description = "Delete all messages of a topic, but keep its settings and groups.")

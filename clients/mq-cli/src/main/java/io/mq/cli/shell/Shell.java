@@ -34,7 +34,7 @@ public record Shell(
         String terminals,
         StopRequest stop) {
 
-    /** The longest line that a Linux terminal passes on. */
+    /** The longest line that a Linux terminal accepts. */
     private static final int ANSWER_CHARS_MAX = 4096;
 
     /**

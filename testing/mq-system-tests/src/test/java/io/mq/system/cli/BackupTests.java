@@ -123,7 +123,7 @@ abstract class BackupTests extends WithNode {
                 .ok();
         run("consume NAME -g NAME -n 5 --exec 'case $(cat) in parked) exit 1;; gone|dead) exit 65;; esac'");
         awaitWithTimeout().until(() -> run("consume NAME.dlq -e").output().equals("gone\ndead\n"));
-        run("dead-letters edit NAME -m 0:4 --payload mended --remove-header h -H i=2")
+        run("dead-letters edit NAME -m 0:4 --payload repaired --remove-header h -H i=2")
                 .ok();
         run("topic trim NAME --before 2").ok();
         run("publish NAME -K:", "c:blocked\nb:waits\n").ok();
@@ -136,12 +136,12 @@ abstract class BackupTests extends WithNode {
         assertThat(List.of(restored.number("dead"), restored.number("parked"))).containsExactly(2L, 1L);
         assertThat(run("dead-letters list NAME").ok())
                 .containsPattern(
-                        "0 +1 +rejected +exit status 65 +a +gone\\s+0 +3 +1 +rejected +exit status 65 +b +mended");
+                        "0 +1 +rejected +exit status 65 +a +gone\\s+0 +3 +1 +rejected +exit status 65 +b +repaired");
         assertThat(run("dead-letters list NAME --state parked").ok()).contains("attempts_exhausted", "parked");
         assertThat(run("consume NAME -g NAME -n 1").ok()).isEqualTo("waits\n");
         run("dead-letters redrive NAME").ok();
         assertThat(run("consume NAME -g NAME -e -f '%s %h\\n'").ok().lines())
-                .containsExactlyInAnyOrder("gone h=1", "parked h=1", "mended i=2", "blocked ");
+                .containsExactlyInAnyOrder("gone h=1", "parked h=1", "repaired i=2", "blocked ");
     }
 
     @Test
@@ -151,7 +151,7 @@ abstract class BackupTests extends WithNode {
         run("publish NAME -k a poison").ok();
         run("consume NAME -g NAME -n 1 --exec 'exit 65'");
         awaitWithTimeout().until(() -> run("consume NAME.dlq -e").output().equals("poison\n"));
-        run("dead-letters edit NAME -m 0:0 --payload mended").ok();
+        run("dead-letters edit NAME -m 0:0 --payload repaired").ok();
         run("dead-letters redrive NAME").ok();
         run("consume NAME -g NAME -n 1 --exec false");
 
@@ -160,7 +160,7 @@ abstract class BackupTests extends WithNode {
 
         assertThat(run("group why NAME NAME-copy 0:0").ok()).contains("delayed", "attempt 2");
         run("group free NAME NAME-copy -m 0:0").ok();
-        assertThat(run("consume NAME-copy -g NAME -e").ok()).isEqualTo("mended\n");
+        assertThat(run("consume NAME-copy -g NAME -e").ok()).isEqualTo("repaired\n");
     }
 
     @ParameterizedTest
@@ -172,7 +172,7 @@ abstract class BackupTests extends WithNode {
         run("consume NAME -g NAME -n 3 --exec 'exit 65'");
         awaitWithTimeout()
                 .until(() -> run("consume NAME.dlq -e").output().lines().count() == 3);
-        run("dead-letters edit NAME -m 0:0 --payload mended").ok();
+        run("dead-letters edit NAME -m 0:0 --payload repaired").ok();
         run("dead-letters redrive NAME -m 0:0 -m 0:1").ok();
         if (state.equals("delayed")) {
             run("consume NAME -g NAME -n 2 --exec false");
@@ -187,7 +187,7 @@ abstract class BackupTests extends WithNode {
         if (state.equals("delayed")) {
             run("group free NAME NAME-copy -m 0:0 -m 0:1").ok();
         }
-        assertThat(run("consume NAME-copy -g NAME -e").ok().lines()).containsExactlyInAnyOrder("mended", "plain");
+        assertThat(run("consume NAME-copy -g NAME -e").ok().lines()).containsExactlyInAnyOrder("repaired", "plain");
     }
 
     /** The backup of a node of 0.6.0 can have spellings that are refused now. */
