@@ -12,6 +12,7 @@ import io.mq.core.broker.group.Groups;
 import io.mq.core.broker.group.IdleGroups;
 import io.mq.core.broker.kafka.KafkaLogs;
 import io.mq.core.broker.maintenance.RetentionHold;
+import io.mq.core.broker.plan.Planner;
 import io.mq.core.broker.publish.BatchPublisher;
 import io.mq.core.broker.publish.Publisher;
 import io.mq.core.broker.schedule.Schedules;
@@ -155,6 +156,10 @@ public final class Broker implements Closeable {
 
     public KafkaLogs kafkaLogs() {
         return reading.kafkaLogs();
+    }
+
+    public Planner planner() {
+        return new Planner(shards, reading.delivery());
     }
 
     public KeyMoves keyMoves() {

@@ -57,8 +57,7 @@ public final class PlanSession {
         this.session = session;
         this.broker = broker;
         this.authorizer = session.authorizer();
-        this.planner = broker.groups()
-                .planner()
+        this.planner = broker.planner()
                 .forCaller(
                         group -> authorizer.sees(Kind.GROUP, group),
                         topic -> authorizer.allows(Operation.CONSUME, Kind.TOPIC, topic));

@@ -1,7 +1,6 @@
 package io.mq.core.broker.group;
 
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
-import io.mq.core.broker.plan.Planner;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
@@ -57,7 +56,6 @@ public final class Groups {
     private final InstantSource clock;
     private final GroupSequencer sequencer;
     private final Seeker seeker;
-    private final Planner planner;
     private final Queues queues;
     private final GroupConfigurer configurer;
     private final GroupLimiter limiter;
@@ -86,7 +84,6 @@ public final class Groups {
         this.clock = clock;
         this.sequencer = sequencer;
         this.seeker = new Seeker(shards, delivery, clock, sequencer, configurer.starter());
-        this.planner = new Planner(shards, delivery);
         this.queues = queues;
         this.configurer = configurer;
         this.limiter = limiter;
@@ -97,10 +94,6 @@ public final class Groups {
 
     public KafkaGroups kafka() {
         return kafka;
-    }
-
-    public Planner planner() {
-        return planner;
     }
 
     /**
