@@ -5,12 +5,17 @@ import io.mq.core.session.Audit.Event;
 import io.mq.core.session.Audit.Outcome;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Writes the audit events of one caller. */
 final class AuditTrail {
 
     private static final int OBJECT_CHARS_MAX = 500;
+
+    /** Enough for the old and new values of all settings of a topic or group. */
+    static final int DETAIL_CHARS_MAX = 2_000;
 
     private final Audit audit;
     private final InstantSource clock;
@@ -36,32 +41,65 @@ final class AuditTrail {
 
     /** Runs a change and records its outcome in the audit log. */
     <T> CompletableFuture<T> change(String user, String action, String object, Supplier<CompletableFuture<T>> change) {
+        return change(user, action, object, Detail.of(action), change);
+    }
+
+    /** Runs a change whose detail is known beforehand, and records its outcome. */
+    <T> CompletableFuture<T> change(
+            String user, String action, String object, Detail detail, Supplier<CompletableFuture<T>> change) {
+        return change(user, action, object, detail, change, result -> detail);
+    }
+
+    /**
+     * Runs a change and records its outcome.
+     *
+     * @param attempted recorded with the error if the change fails, since its outcome may be unknown
+     * @param done what the change did. If that is empty, nothing changed, and no event is recorded.
+     */
+    <T> CompletableFuture<T> change(
+            String user,
+            String action,
+            String object,
+            Detail attempted,
+            Supplier<CompletableFuture<T>> change,
+            Function<? super T, Detail> done) {
+        Consumer<Throwable> failed = failure -> add(
+                user,
+                action,
+                object,
+                Outcome.FAILED,
+                attempted.and("error", Failures.cause(failure).getMessage()).toString());
         CompletableFuture<T> result;
         try {
             result = change.get();
         } catch (RuntimeException e) {
-            add(user, action, object, Outcome.FAILED, e.getMessage());
+            failed.accept(e);
             throw e;
         }
-        return result.whenComplete((done, failure) -> {
-            if (failure == null) {
-                add(user, action, object, Outcome.DONE, "");
-            } else {
-                add(
-                        user,
-                        action,
-                        object,
-                        Outcome.FAILED,
-                        Failures.cause(failure).getMessage());
+        return result.whenComplete((value, failure) -> {
+            if (failure != null) {
+                failed.accept(failure);
+                return;
+            }
+            Detail detail = done.apply(value);
+            if (!detail.isEmpty()) {
+                add(user, action, object, Outcome.DONE, detail.toString());
             }
         });
     }
 
     void add(String user, String action, String object, Outcome outcome, String detail) {
-        audit.add(new Event(clock.instant(), user, address, action, shortened(object), outcome, detail));
+        audit.add(new Event(
+                clock.instant(),
+                user,
+                address,
+                action,
+                shortened(object),
+                outcome,
+                Detail.shortened(detail, DETAIL_CHARS_MAX)));
     }
 
     static String shortened(String text) {
-        return text.length() <= OBJECT_CHARS_MAX ? text : text.substring(0, OBJECT_CHARS_MAX) + "…";
+        return Detail.shortened(text, OBJECT_CHARS_MAX);
     }
 }
