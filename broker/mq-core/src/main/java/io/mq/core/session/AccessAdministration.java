@@ -139,7 +139,7 @@ public final class AccessAdministration {
     private Set<String> providerRolesOf(String user) {
         return authorizer.identity() instanceof Identity.Named named
                         && named.name().equals(user)
-                ? named.roles()
+                ? named.providerRoles()
                 : Set.of();
     }
 

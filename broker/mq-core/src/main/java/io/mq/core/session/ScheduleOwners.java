@@ -40,7 +40,7 @@ final class ScheduleOwners implements OwnerAccess {
     static ScheduleOwner of(Authorizer authorizer, AccessPolicy policy) {
         Identity identity = authorizer.identity();
         if (identity instanceof Identity.Named named) {
-            identity = new Identity.Named(named.name(), named.roles(), NEVER);
+            identity = new Identity.Named(named.name(), named.roles(), named.denyOnlyRoles(), NEVER);
         } else if (identity instanceof Identity.Certified certified) {
             identity = new Identity.Certified(certified.name(), NEVER);
         } else if (identity instanceof Identity.Token token

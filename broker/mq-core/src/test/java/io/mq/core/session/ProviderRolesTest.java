@@ -10,6 +10,7 @@ import io.mq.core.access.Subject;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.Reason;
 import io.mq.core.session.auth.Credentials;
+import io.mq.core.session.auth.ForwardedCaller;
 import io.mq.core.session.auth.Identity;
 import java.io.IOException;
 import java.util.List;
@@ -21,8 +22,30 @@ import org.junit.jupiter.api.Test;
 class ProviderRolesTest extends SessionFixture {
     private AccessAdministration signInThroughProvider() {
         user("kim", "consumer");
-        return forwarded(Identity.ofName("kim", Set.of("contractor", "publisher"), now.plusSeconds(60)))
-                .access();
+        return forwarded(kim()).access();
+    }
+
+    private Identity kim() {
+        return Identity.ofName("kim", Set.of("publisher"), Set.of("contractor", "admin"), now.plusSeconds(60));
+    }
+
+    @Test
+    void unmappedRoleDeniesButAllowsNothing() {
+        addRule(false, "publish topic:payroll");
+        addRule(true, "consume topic:news");
+
+        Authorizer kim = forwarded(kim()).authorizer();
+        Authorizer scheduleOwner = forwarded(ForwardedCaller.decode(ScheduleOwners.of(
+                                        kim, fixture.broker().accessEntries().policy())
+                                .identity())
+                        .identity())
+                .authorizer();
+
+        assertThat(List.of(kim, scheduleOwner)).allSatisfy(caller -> {
+            assertThat(caller.allows(Operation.PUBLISH, Kind.TOPIC, "news")).isTrue();
+            assertThat(caller.allows(Operation.PUBLISH, Kind.TOPIC, "payroll")).isFalse();
+            assertThat(caller.allows(Operation.CONSUME, Kind.TOPIC, "news")).isFalse();
+        });
     }
 
     private String createToken() {

@@ -2,6 +2,7 @@ package io.mq.core.session.auth;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,12 @@ public record ForwardedCaller(Identity identity, String address) {
 
     private static final String SEPARATOR = "\n";
 
+    /**
+     * Precedes the deny-only roles in the list of roles. No role has this name. A node of 0.6.0 takes all for ordinary
+     * roles, as it does when the user signs in there, so their deny rules hold during an upgrade.
+     */
+    private static final String DENY_ONLY = "*";
+
     public static String encode(Identity identity, String address) {
         List<String> parts;
         if (identity instanceof Identity.Password user) {
@@ -38,7 +45,12 @@ public record ForwardedCaller(Identity identity, String address) {
                     Long.toString(certified.end().toEpochMilli()));
         } else if (identity instanceof Identity.Named named) {
             String end = Long.toString(named.end().toEpochMilli());
-            parts = List.of("name", named.name(), end, String.join(",", new TreeSet<>(named.roles())));
+            List<String> roles = new ArrayList<>(new TreeSet<>(named.roles()));
+            if (!named.denyOnlyRoles().isEmpty()) {
+                roles.add(DENY_ONLY);
+                roles.addAll(new TreeSet<>(named.denyOnlyRoles()));
+            }
+            parts = List.of("name", named.name(), end, String.join(",", roles));
         } else {
             parts = List.of("nobody");
         }
@@ -62,12 +74,20 @@ public record ForwardedCaller(Identity identity, String address) {
             case "user2" -> new Identity.Known(parts[1]);
             case "token2" -> new Identity.Token(parts[1]);
             case "certificate3" -> new Identity.Certified(parts[1], Instant.ofEpochMilli(Long.parseLong(parts[2])));
-            case "name4" ->
-                new Identity.Named(
-                        parts[1],
-                        parts[3].isEmpty() ? Set.of() : Set.of(parts[3].split(",", -1)),
-                        Instant.ofEpochMilli(Long.parseLong(parts[2])));
+            case "name4" -> named(parts[1], parts[3], Instant.ofEpochMilli(Long.parseLong(parts[2])));
             default -> throw new IllegalArgumentException("unknown caller");
         };
+    }
+
+    private static Identity named(String name, String roleList, Instant end) {
+        List<String> roles = roleList.isEmpty() ? List.of() : List.of(roleList.split(",", -1));
+        int mark = roles.indexOf(DENY_ONLY);
+        return mark < 0
+                ? Identity.ofName(name, Set.copyOf(roles), end)
+                : Identity.ofName(
+                        name,
+                        Set.copyOf(roles.subList(0, mark)),
+                        Set.copyOf(roles.subList(mark + 1, roles.size())),
+                        end);
     }
 }

@@ -38,7 +38,12 @@ public sealed interface Identity {
      * @param end the time at which the identity expires
      */
     static Identity ofName(String name, Set<String> roles, Instant end) {
-        return new Named(name, roles, end);
+        return ofName(name, roles, Set.of(), end);
+    }
+
+    /** @param denyOnlyRoles further roles from the provider, whose deny rules apply but which allow nothing */
+    static Identity ofName(String name, Set<String> roles, Set<String> denyOnlyRoles, Instant end) {
+        return new Named(name, roles, denyOnlyRoles, end);
     }
 
     record Nobody() implements Identity {
@@ -106,10 +111,20 @@ public sealed interface Identity {
      * password changes all identify a user by name, so the external user could otherwise take over the local account,
      * even without being given its roles.
      */
-    record Named(String name, Set<String> roles, Instant end) implements Identity {
+    record Named(String name, Set<String> roles, Set<String> denyOnlyRoles, Instant end) implements Identity {
 
         public Named {
             roles = Set.copyOf(roles);
+            Set<String> others = new HashSet<>(denyOnlyRoles);
+            others.removeAll(roles);
+            denyOnlyRoles = Set.copyOf(others);
+        }
+
+        /** Returns every role from the provider whose deny rules apply. */
+        public Set<String> providerRoles() {
+            Set<String> all = new HashSet<>(roles);
+            all.addAll(denyOnlyRoles);
+            return all;
         }
 
         public boolean isNameTaken(AccessPolicy policy) {
@@ -123,7 +138,7 @@ public sealed interface Identity {
             }
             Set<String> all = new HashSet<>(roles);
             policy.user(name).ifPresent(user -> all.addAll(user.roles()));
-            return Optional.of(new Caller(name, all, List.of()));
+            return Optional.of(new Caller(name, all, List.of(), denyOnlyRoles));
         }
     }
 }

@@ -19,6 +19,8 @@ class ForwardedCallerTest {
                 new Identity.Token("id"),
                 new Identity.Certified("orders", Instant.ofEpochMilli(7)),
                 named,
+                Identity.ofName("kim", Set.of("b"), Set.of("a", "b", "c"), Instant.EPOCH),
+                Identity.ofName("kim", Set.of(), Set.of("admin"), Instant.EPOCH),
                 Identity.ofName("x", Set.of(), Instant.EPOCH))) {
             assertThat(ForwardedCaller.decode(ForwardedCaller.encode(identity, "::1")))
                     .isEqualTo(new ForwardedCaller(identity, "::1"));
