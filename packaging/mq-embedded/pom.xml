@@ -30,6 +30,10 @@
           <artifactId>*</artifactId>
         </exclusion>
         <exclusion>
+          <groupId>com.nimbusds</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
           <groupId>org.jgroups</groupId>
           <artifactId>*</artifactId>
         </exclusion>
