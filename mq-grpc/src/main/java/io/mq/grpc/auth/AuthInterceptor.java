@@ -157,7 +157,8 @@ public final class AuthInterceptor implements ServerInterceptor {
                 certificates(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)),
                 RequestOrigin.of(sessions.proxies(), peer(attributes), name -> values(headers, name))
                         .address(),
-                Optional.ofNullable(headers.get(CALLER)));
+                Optional.ofNullable(headers.get(CALLER)),
+                attributes.get(ClientConnections.PASSWORDS));
     }
 
     private static String peer(Attributes attributes) {

@@ -4,15 +4,18 @@ import io.grpc.Attributes;
 import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
 import io.mq.core.broker.client.ClientRegistry;
+import io.mq.core.session.auth.ProvenPasswords;
 import io.mq.core.session.quota.ClientConnection;
 import io.mq.grpc.flow.OutboundFlowInterceptor;
 import io.mq.grpc.transport.LingerLimit;
 import java.util.Optional;
 
-/** Gives each connection a {@link ClientConnection}, a {@link ConnectionLoginThrottle} and a {@link ListedConnection}. */
+/** Gives each connection its state for quotas, the login throttles and the list of clients. */
 public final class ClientConnections extends ServerTransportFilter {
 
     private static final Attributes.Key<ClientConnection> KEY = Attributes.Key.create("mq-client-connection");
+
+    static final Attributes.Key<ProvenPasswords> PASSWORDS = Attributes.Key.create("mq-proven-passwords");
 
     private static final Attributes.Key<Optional<ConnectionLoginThrottle>> LOGIN_THROTTLE =
             Attributes.Key.create("mq-guess-watch");
@@ -46,6 +49,7 @@ public final class ClientConnections extends ServerTransportFilter {
         outboundFlows.socket(attributes).ifPresent(LingerLimit::applyTo);
         return attributes.toBuilder()
                 .set(KEY, new ClientConnection())
+                .set(PASSWORDS, new ProvenPasswords())
                 .set(LOGIN_THROTTLE, outboundFlows.socket(attributes).map(ConnectionLoginThrottle::new))
                 .set(LISTED, outboundFlows.socket(attributes).map(socket -> new ListedConnection(registry, socket)))
                 .build();

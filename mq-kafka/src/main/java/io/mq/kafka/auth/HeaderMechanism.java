@@ -55,8 +55,12 @@ enum HeaderMechanism implements SaslRound {
     @Override
     public CompletableFuture<Outcome> evaluate(Sessions sessions, Credentials peer, byte[] message)
             throws SaslException {
-        Credentials credentials =
-                new Credentials(Optional.of(authorization(message)), peer.certificates(), peer.address());
+        Credentials credentials = new Credentials(
+                Optional.of(authorization(message)),
+                peer.certificates(),
+                peer.address(),
+                Optional.empty(),
+                peer.connection());
         return sessions.signIn(credentials).thenApply(session -> new SignedIn("", credentials, session));
     }
 

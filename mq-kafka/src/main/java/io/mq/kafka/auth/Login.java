@@ -9,6 +9,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.Credentials;
+import io.mq.core.session.auth.ProvenPasswords;
 import io.mq.core.session.quota.ClientConnection;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;
@@ -55,6 +56,7 @@ public final class Login implements AutoCloseable {
     private final String host;
     private final Supplier<List<X509Certificate>> certificates;
     private final ClientConnection quota = new ClientConnection();
+    private final ProvenPasswords passwords = new ProvenPasswords();
 
     /** Answers the next SASL message. Null unless one is due. */
     private SaslRound round;
@@ -243,7 +245,7 @@ public final class Login implements AutoCloseable {
     }
 
     private Credentials peer() {
-        return new Credentials(Optional.empty(), certificates.get(), host);
+        return new Credentials(Optional.empty(), certificates.get(), host, Optional.empty(), passwords);
     }
 
     private void accept(Credentials credentials, Session caller) {

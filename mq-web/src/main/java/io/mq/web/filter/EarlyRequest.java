@@ -13,6 +13,9 @@ public interface EarlyRequest {
 
     String getRemoteAddress();
 
+    /** Returns the same id as the servlet request's connection. */
+    String getConnectionId();
+
     List<X509Certificate> getClientCertificates();
 
     /** Returns null if the attribute is not set. */

@@ -8,8 +8,10 @@ import io.mq.core.error.Reason;
 import io.mq.core.error.StartupReport;
 import io.mq.core.session.Session;
 import io.mq.core.session.Sessions;
+import io.mq.core.session.auth.AuthorizationHeader;
 import io.mq.core.session.auth.Credentials;
 import io.mq.core.session.auth.ForwardedCaller;
+import io.mq.core.session.auth.ProvenPasswords;
 import io.mq.web.console.ConsolePage;
 import io.mq.web.forward.HttpForwarder;
 import io.mq.web.request.BasePaths;
@@ -21,7 +23,9 @@ import java.net.URI;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +55,12 @@ public class HttpAuthenticator {
     private static final long TIMEOUT_SECONDS = 10;
 
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
+
+    /** A stock server does not report that a connection has closed, so the least recently used ones are forgotten. */
+    private static final int CONNECTIONS_MAX = 10_000;
+
+    /** The connections that have sent a password, by id and in LRU order. Guarded by itself. */
+    private final Map<String, ProvenPasswords> connections = new LinkedHashMap<>(16, 0.75f, true);
 
     private final Semaphore permits = new Semaphore(WAITING_MAX);
 
@@ -261,24 +271,46 @@ public class HttpAuthenticator {
     }
 
     private Credentials credentials(EarlyRequest request) {
-        return credentials(request::getHeader, request.getClientCertificates(), origin(request));
+        return credentials(
+                request::getHeader, request.getClientCertificates(), origin(request), request::getConnectionId);
     }
 
-    private static Credentials credentials(HttpServletRequest request) {
+    private Credentials credentials(HttpServletRequest request) {
         // Ignore client certificates on a stock server. It accepts those of every CA in its own trust store, not only
         // mq's.
         X509Certificate[] chain =
                 StartupReport.hasLauncher() ? (X509Certificate[]) request.getAttribute(CERTIFICATES) : null;
         return credentials(
-                request::getHeader, chain == null ? List.of() : List.of(chain), OriginAttribute.get(request));
+                request::getHeader,
+                chain == null ? List.of() : List.of(chain),
+                OriginAttribute.get(request),
+                () -> request.getServletConnection().getConnectionId());
     }
 
-    private static Credentials credentials(
-            UnaryOperator<String> headers, List<X509Certificate> chain, RequestOrigin origin) {
+    private Credentials credentials(
+            UnaryOperator<String> headers,
+            List<X509Certificate> chain,
+            RequestOrigin origin,
+            Supplier<String> connectionId) {
+        Optional<String> authorization = Optional.ofNullable(headers.apply("Authorization"));
         return new Credentials(
-                Optional.ofNullable(headers.apply("Authorization")),
+                authorization,
                 chain,
                 origin.address(),
-                Optional.ofNullable(headers.apply(ForwardedCaller.HEADER)));
+                Optional.ofNullable(headers.apply(ForwardedCaller.HEADER)),
+                authorization
+                        .filter(header -> !AuthorizationHeader.isBearer(header))
+                        .map(header -> passwordsOf(connectionId.get()))
+                        .orElseGet(ProvenPasswords::new));
+    }
+
+    private ProvenPasswords passwordsOf(String connectionId) {
+        synchronized (connections) {
+            ProvenPasswords passwords = connections.computeIfAbsent(connectionId, id -> new ProvenPasswords());
+            if (connections.size() > CONNECTIONS_MAX) {
+                connections.remove(connections.keySet().iterator().next());
+            }
+            return passwords;
+        }
     }
 }

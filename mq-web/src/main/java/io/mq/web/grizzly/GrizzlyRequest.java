@@ -26,6 +26,11 @@ record GrizzlyRequest(HttpRequestPacket packet) implements EarlyRequest {
     }
 
     @Override
+    public String getConnectionId() {
+        return Long.toString(packet.getConnection().getId());
+    }
+
+    @Override
     public List<X509Certificate> getClientCertificates() {
         return TlsFilter.clientCertificates(packet.getConnection());
     }

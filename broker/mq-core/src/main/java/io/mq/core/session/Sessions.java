@@ -1,7 +1,6 @@
 package io.mq.core.session;
 
 import io.mq.core.access.AccessPolicy;
-import io.mq.core.access.AccessToken;
 import io.mq.core.access.Caller;
 import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.SignIn;
@@ -13,11 +12,11 @@ import io.mq.core.config.TrustedProxies;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.session.auth.AuthorizationHeader;
 import io.mq.core.session.auth.CertificateUsers;
 import io.mq.core.session.auth.Credentials;
 import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.session.auth.ForwardedCaller;
+import io.mq.core.session.auth.HeaderSignIns;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.session.auth.PasswordChecks;
 import io.mq.core.session.auth.ScramAttempt;
@@ -37,7 +36,6 @@ import java.util.Collection;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -60,14 +58,13 @@ public final class Sessions {
     private final CertificateUsers certificateUsers;
     private final TrustedProxies proxies;
     private final Predicate<List<X509Certificate>> isNode;
-    private final ExternalUsers externalUsers;
     private final AccessPolicy policy;
     private final InstantSource clock;
     private final RandomGenerator random;
     private final PasswordChecks passwords;
     private final ScramVerifiers scram;
     private final TokenLimit tokenLimit;
-    private final VerifiedHeaderCache knownHeaders;
+    private final HeaderSignIns headers;
     private final SignInMetrics metrics = new SignInMetrics();
     private final Audit audit;
     private final CoalescingAudit coalescingAudit;
@@ -99,14 +96,14 @@ public final class Sessions {
         this.certificateUsers = config.certificateUsers();
         this.proxies = config.proxies();
         this.isNode = isNode;
-        this.externalUsers = externalUsers;
         this.policy = broker.accessEntries().policy();
         this.clock = platform.clock();
         this.random = platform.random();
         this.passwords = new PasswordChecks(policy, externalUsers, broker.refusals(), platform.nanoClock());
         this.scram =
                 new ScramVerifiers(config.hasScram(), broker.accessEntries(), broker.refusals(), passwords, random);
-        this.knownHeaders = new VerifiedHeaderCache(random, platform.nanoClock());
+        this.headers = new HeaderSignIns(
+                policy, clock, passwords, externalUsers, new VerifiedHeaderCache(random, platform.nanoClock()));
         this.accounts = new Accounts(platform.nanoClock());
         this.tokenLimit = new TokenLimit(policy, clock, broker.memory().capacities());
         this.audit = audit;
@@ -347,48 +344,7 @@ public final class Sessions {
             return CompletableFuture.completedFuture(
                     ofCertificate(credentials.certificates().get(0)));
         }
-        String header = credentials.authorization().get();
-        String address = credentials.address();
-        Optional<Identity> known =
-                knownHeaders.find(header, address, () -> admit(header, address)).filter(this::isValid);
-        if (known.isPresent()) {
-            return CompletableFuture.completedFuture(known.get());
-        }
-        return verify(AuthorizationHeader.parse(header), address).thenApply(identity -> {
-            knownHeaders.add(header, address, identity);
-            return identity;
-        });
-    }
-
-    private void admit(String header, String address) {
-        if (AuthorizationHeader.parse(header) instanceof AuthorizationHeader.Basic basic) {
-            passwords.admit(basic.user(), basic.password(), address);
-        }
-    }
-
-    private CompletableFuture<Identity> verify(AuthorizationHeader authorization, String address) {
-        if (authorization instanceof AuthorizationHeader.Basic basic) {
-            return passwords.check(basic.user(), basic.password(), address);
-        }
-        String token = ((AuthorizationHeader.Bearer) authorization).token();
-        return token.startsWith(AccessToken.PREFIX)
-                ? CompletableFuture.completedFuture(ofToken(token))
-                : externalUsers.verify(token);
-    }
-
-    private boolean isValid(Identity identity) {
-        return identity.caller(policy, clock.instant()).isPresent();
-    }
-
-    private Identity ofToken(String token) {
-        String hash = AccessToken.hash(token);
-        return findToken(hash)
-                .orElseThrow(() -> AuthorizationHeader.unknownToken()
-                        .unless(() -> findToken(hash).isPresent()));
-    }
-
-    private Optional<Identity> findToken(String hash) {
-        return policy.tokenByHash(hash).map(Identity::ofToken).filter(this::isValid);
+        return headers.identify(credentials.authorization().get(), credentials.address(), credentials.connection());
     }
 
     /**

@@ -10,17 +10,13 @@ import io.mq.core.access.Subject;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
-import io.mq.core.session.auth.Identity;
-import io.mq.core.session.auth.VerifiedHeaderCache;
 import io.mq.core.session.quota.Account;
 import io.mq.core.session.quota.Accounts;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -128,16 +124,5 @@ class AccessLimitsTest extends SessionFixture {
         }
 
         assertThat(sessions.accounts()).extracting(Account::user).containsExactlyInAnyOrder("admin", "streaming");
-    }
-
-    @Test
-    void rolesCountTowardsCredentialCacheSize() {
-        VerifiedHeaderCache cache = new VerifiedHeaderCache(new Random(1), () -> 0);
-        Identity identity = Identity.ofName("kim", roles(600), Instant.MAX);
-
-        IntStream.range(0, 150).forEach(i -> cache.add("Bearer " + i, "::1", identity));
-
-        assertThat(cache.find("Bearer 0", "::1", () -> {})).isEmpty();
-        assertThat(cache.find("Bearer 149", "::1", () -> {})).contains(identity);
     }
 }

@@ -93,6 +93,7 @@ class SessionsTest {
 
     private BrokerFixture fixture;
     private Sessions sessions;
+    private int guesses;
 
     @BeforeEach
     void start() {
@@ -270,9 +271,7 @@ class SessionsTest {
     @Test
     @Tag("slow")
     void passwordGuessingIsThrottledAndNobodyIsLockedOut() {
-        for (int i = 0; i < 6; i++) {
-            assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "wrong")));
-        }
+        guess("alice", 6);
         int audited = events.size();
         assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "wrong")));
         assertThat(events).as("audit events after a throttled attempt").hasSize(audited);
@@ -283,16 +282,13 @@ class SessionsTest {
     }
 
     @Test
-    void cachedPasswordPassesTheThrottleOnlyWhereItWasUsedBefore() {
+    void passwordThatWasVerifiedElsewhereDoesNotPassTheThrottle() {
         sessions.signIn(new Credentials(Optional.of(basic("alice", "secret")), List.of(), "192.0.2.2"))
                 .join();
         guess("alice", 6);
         assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "secret")));
 
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-        assertThat(signIn(basic("alice", "secret")).topics()).hasSize(2);
-        guess("alice", 1);
-        assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "wrong")));
         assertThat(signIn(basic("alice", "secret")).topics()).hasSize(2);
     }
 
@@ -562,7 +558,7 @@ class SessionsTest {
 
     private void guess(String user, int times) {
         for (int i = 0; i < times; i++) {
-            assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic(user, "wrong")));
+            assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic(user, "wrong" + guesses++)));
         }
     }
 

@@ -175,8 +175,20 @@ class StaleReplicaTest extends SessionFixture {
 
     @ParameterizedTest
     @CsvSource({"true, UNAUTHENTICATED, BROKER_BUSY", "false, NOT_LEADER, NOT_LEADER"})
+    void guessingIsThrottledEvenIfThePasswordIsCached(boolean isConnected, Reason wrong, Reason throttled) {
+        addAlice();
+        signInAsAlice("right").join();
+        assertGuessingIsThrottled(isConnected, wrong, throttled);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, UNAUTHENTICATED, BROKER_BUSY", "false, NOT_LEADER, NOT_LEADER"})
     void guessingIsThrottled(boolean isConnected, Reason wrong, Reason throttled) {
         addAlice();
+        assertGuessingIsThrottled(isConnected, wrong, throttled);
+    }
+
+    private void assertGuessingIsThrottled(boolean isConnected, Reason wrong, Reason throttled) {
         setConnected(isConnected);
         for (int i = 0; i < 6; i++) {
             assertRefused(wrong, signInAsAlice("guess" + i)::join);

@@ -35,6 +35,11 @@ public sealed interface AuthorizationHeader {
         };
     }
 
+    /** Tells the scheme without copying the token, which may be long. */
+    static boolean isBearer(String header) {
+        return header.regionMatches(true, 0, "Bearer ", 0, "Bearer ".length());
+    }
+
     private static Basic basic(String encoded) {
         String text;
         try {

@@ -11,12 +11,14 @@ import java.util.Optional;
  * @param certificates the client's certificate chain, leaf first, as verified by the TLS handshake; may be empty
  * @param address the client's address, without the port
  * @param forwardedCaller the value of {@link ForwardedCaller#HEADER}, which is untrusted because any client can send it
+ * @param connection the passwords that the call's connection has proven
  */
 public record Credentials(
         Optional<String> authorization,
         List<X509Certificate> certificates,
         String address,
-        Optional<String> forwardedCaller) {
+        Optional<String> forwardedCaller,
+        ProvenPasswords connection) {
 
     /**
      * The maximum length of the {@code authorization} header. It fits a JWT with 600 group ids. For comparison,
@@ -29,6 +31,15 @@ public record Credentials(
 
     public Credentials {
         certificates = List.copyOf(certificates);
+    }
+
+    /** Creates the credentials of a call on a new connection. */
+    public Credentials(
+            Optional<String> authorization,
+            List<X509Certificate> certificates,
+            String address,
+            Optional<String> forwardedCaller) {
+        this(authorization, certificates, address, forwardedCaller, new ProvenPasswords());
     }
 
     public Credentials(Optional<String> authorization, List<X509Certificate> certificates, String address) {

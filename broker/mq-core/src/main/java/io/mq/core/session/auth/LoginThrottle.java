@@ -4,13 +4,15 @@ import io.mq.core.access.AccessToken;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Throttles password guessing by client address. After a few failures, each wrong password doubles the delay before the
+ * Throttles password guessing by client address, or by a narrower source that the caller names. After a few failures, each wrong password doubles the delay before the
  * next attempt.
  *
  * <p>Accounts are never locked, because an attacker could then lock out any user. A correct password clears only the
@@ -51,6 +53,9 @@ final class LoginThrottle {
      */
     private static final int ADDRESSES_MAX = 10_000;
 
+    /** The number of an address's latest wrong passwords that are recognized when they come again. */
+    private static final int WRONG_PASSWORDS_MAX = 4;
+
     private static final int DIGEST_CHARS = 16;
 
     private final LongSupplier nanoClock;
@@ -72,6 +77,9 @@ final class LoginThrottle {
          * {@link #count}.
          */
         private final Map<String, Integer> byUser = new HashMap<>(USERS_MAX);
+
+        /** The {@link #digest} of each wrong password's own source, oldest first. */
+        private final Deque<String> wrong = new ArrayDeque<>(0);
 
         private int count;
         private long untilNanos;
@@ -101,7 +109,7 @@ final class LoginThrottle {
     }
 
     /**
-     * Hashes a user name to a short, fixed length, so that {@code byAddress} stays within about 6 MiB however long the
+     * Hashes a user name to a short, fixed length, so that {@code byAddress} stays within about 9 MiB however long the
      * names are.
      */
     private static String digest(String name) {
@@ -121,6 +129,24 @@ final class LoginThrottle {
             failures.byUser.merge(user, 1, Integer::sum);
         }
         byAddress.put(address, failures);
+    }
+
+    /** Notes which password caused a failure of the address, and counts it against that password's own source too. */
+    synchronized void rememberWrong(String address, String ownSource, String name) {
+        Failures failures = byAddress.get(address);
+        if (failures == null || isRepeated(address, ownSource)) {
+            return;
+        }
+        if (failures.wrong.size() == WRONG_PASSWORDS_MAX) {
+            failures.wrong.removeFirst();
+        }
+        failures.wrong.addLast(digest(ownSource));
+        failed(ownSource, name);
+    }
+
+    synchronized boolean isRepeated(String address, String ownSource) {
+        Failures failures = byAddress.get(address);
+        return failures != null && failures.wrong.contains(digest(ownSource));
     }
 
     private static long delayNanos(int failures) {

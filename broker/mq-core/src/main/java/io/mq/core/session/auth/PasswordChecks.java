@@ -6,7 +6,9 @@ import io.mq.core.access.Passwords;
 import io.mq.core.access.User;
 import io.mq.core.broker.RefusalCheck;
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.session.auth.AuthorizationHeader.Basic;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.CharBuffer;
@@ -67,11 +69,11 @@ public final class PasswordChecks {
     private final LoginThrottle loginThrottle;
 
     /**
-     * Counts the mismatches with a possibly stale replica. A throttled address has its passwords checked only after the
-     * node has caught up. Guessing thus stays slow on a node that is cut off, yet valid passwords that an empty node
-     * did not know delay nobody once it has its data.
+     * Counts the attempts that got no verdict, because the replica may be stale or the queue is full. A throttled source
+     * cannot use the cache, and has its passwords checked only after the node has caught up. Guessing thus stays slow on
+     * a node that is cut off or busy, yet valid passwords that it could not check delay nobody afterwards.
      */
-    private final LoginThrottle staleThrottle;
+    private final LoginThrottle undecidedThrottle;
 
     private final ThreadPoolExecutor checks;
 
@@ -82,18 +84,31 @@ public final class PasswordChecks {
 
     private final Semaphore calls = new Semaphore(CALLS_MAX);
 
-    /** Digests of the addresses and users that have passed {@link #checkProof}, oldest first. Guarded by itself. */
+    /** Digests of the addresses and users that have signed in, oldest first. Guarded by itself. */
     private final Set<String> proven = new LinkedHashSet<>();
 
     /** Whether the last call to an identity store failed. Used to log only one warning per outage. */
     private volatile boolean isStoreFailing;
 
-    private record Attempt(String user, CharBuffer password, String address) {}
+    private record Attempt(String user, CharBuffer password, String address) {
+
+        Attempt(Basic basic, String address) {
+            this(basic.user(), CharBuffer.wrap(basic.password()), address);
+        }
+    }
+
+    /**
+     * What an attempt's failure is counted against.
+     *
+     * @param isKnownUser whether the source is a user who has signed in from the address. A sign-in does not clear these
+     *     failures, or each new connection of the application would give a guesser further attempts
+     */
+    private record Source(String key, boolean isKnownUser) {}
 
     public PasswordChecks(
             AccessPolicy policy, ExternalUsers externalUsers, RefusalCheck refusals, LongSupplier nanoClock) {
         this.refusals = refusals;
-        this.staleThrottle = new LoginThrottle(nanoClock);
+        this.undecidedThrottle = new LoginThrottle(nanoClock);
         this.policy = policy;
         this.externalUsers = externalUsers;
         this.loginThrottle = new LoginThrottle(nanoClock);
@@ -113,52 +128,106 @@ public final class PasswordChecks {
      * @param address the client's address
      * @throws BrokerException {@link Reason#BROKER_BUSY} if the address is throttled or too many calls are waiting
      */
-    public CompletableFuture<Identity> check(String user, char[] password, String address) {
-        admit(user, password, address);
-        Attempt attempt = new Attempt(user, CharBuffer.wrap(password), address);
+    CompletableFuture<Identity> check(Basic basic, String address) {
+        Source source = sourceOf(basic.user(), address);
+        Source own = ownSource(basic, address);
+        // A program with an outdated password must not keep its address throttled, and learns nothing by retrying.
+        if (loginThrottle.isRepeated(source.key, own.key)) {
+            return check(basic, address, own);
+        }
+        admit(basic, address, source);
+        return check(basic, address, source).whenComplete((identity, failure) -> {
+            if (Failures.hasReason(failure, Reason.UNAUTHENTICATED)) {
+                loginThrottle.rememberWrong(source.key, own.key, basic.user());
+            }
+        });
+    }
+
+    /** Like {@link #check}, for a password that the connection has proven before. Others' failures do not delay it. */
+    CompletableFuture<Identity> checkAgain(Basic basic, String address) {
+        return check(basic, address, ownSource(basic, address));
+    }
+
+    private CompletableFuture<Identity> check(Basic basic, String address, Source source) {
+        loginThrottle.requireNotThrottled(source.key);
+        Attempt attempt = new Attempt(basic, address);
         if (!calls.tryAcquire()) {
+            undecidedThrottle.failed(source.key, basic.user());
             throw BrokerException.of(
                             Reason.BROKER_BUSY,
                             "%d calls are already waiting for a password check; try again".formatted(CALLS_MAX))
                     .retryAfter(BUSY_RETRY);
         }
-        CompletableFuture<Identity> check =
-                inProgress.computeIfAbsent(attempt, first -> start(user, password, address));
+        CompletableFuture<Identity> check = inProgress.computeIfAbsent(attempt, first -> start(basic, source));
         return check.whenComplete((identity, failure) -> {
+            if (failure == null) {
+                addProven(pairOf(basic.user(), address));
+            } else if (Failures.hasReason(failure, Reason.BROKER_BUSY)) {
+                undecidedThrottle.failed(source.key, basic.user());
+            }
             inProgress.remove(attempt, check);
             calls.release();
         });
     }
 
-    /** @throws BrokerException {@link Reason#BROKER_BUSY} if the address may not try this password at the moment */
-    public void admit(String user, char[] password, String address) {
-        loginThrottle.requireNotThrottled(address);
-        limitConcurrentAttempts(new Attempt(user, CharBuffer.wrap(password), address));
+    /**
+     * Returns whether a new connection may skip the check of a cached password. It may not whenever a wrong password
+     * would go unchecked, because the different answers would confirm a guess.
+     *
+     * @throws BrokerException {@link Reason#BROKER_BUSY} if the address may not try this password at the moment
+     */
+    boolean admitCached(Basic basic, String address) {
+        Source source = sourceOf(basic.user(), address);
+        admit(basic, address, source);
+        if (undecidedThrottle.isThrottled(source.key)) {
+            return false;
+        }
+        addProven(pairOf(basic.user(), address));
+        return true;
     }
 
-    /**
-     * Like {@link #check}, for a proof that is cheap enough to check on the caller's thread.
-     *
-     * <p>Proofs cannot be cached, so one misconfigured program would lock out all others at its address. A user who has
-     * signed in from an address before is therefore throttled there only by failures under that name.
-     */
+    private void admit(Basic basic, String address, Source source) {
+        loginThrottle.requireNotThrottled(source.key);
+        limitConcurrentAttempts(new Attempt(basic, address));
+    }
+
+    /** Like {@link #check}, for a proof that is cheap enough to check on the caller's thread. */
     CompletableFuture<Identity> checkProof(String user, String address, Supplier<Optional<Identity>> lookup) {
-        String pair = AccessToken.hash(address + " " + user);
         // The lock also keeps parallel guesses from passing the throttle together.
         synchronized (proven) {
-            String source = proven.contains(pair) ? pair : address;
+            Source source = sourceOf(user, address);
             try {
                 CompletableFuture<Identity> check = refusals.mayBeBehind()
                         ? checkInReplica(user, source, lookup)
                         : CompletableFuture.completedFuture(checkNow(user, source, lookup));
                 return check.thenApply(identity -> {
-                    addProven(pair);
+                    addProven(pairOf(user, address));
                     return identity;
                 });
             } catch (BrokerException e) {
                 return CompletableFuture.failedFuture(e);
             }
         }
+    }
+
+    /**
+     * A user who has signed in from an address is throttled there only by failures under that name, so that other
+     * programs at the address cannot lock the user out.
+     */
+    private Source sourceOf(String user, String address) {
+        String pair = pairOf(user, address);
+        synchronized (proven) {
+            return proven.contains(pair) ? new Source(pair, true) : new Source(address, false);
+        }
+    }
+
+    private static String pairOf(String user, String address) {
+        return AccessToken.hash(address + " " + user);
+    }
+
+    /** Returns a source that counts only the failures of this one password. */
+    private static Source ownSource(Basic basic, String address) {
+        return new Source(AccessToken.hash(pairOf(basic.user(), address) + new String(basic.password())), false);
     }
 
     private void addProven(String pair) {
@@ -209,44 +278,47 @@ public final class PasswordChecks {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The nested future is flattened.
-    private CompletableFuture<Identity> start(String user, char[] password, String address) {
-        Supplier<Optional<Identity>> lookup = () -> find(user, password);
+    private CompletableFuture<Identity> start(Basic basic, Source source) {
+        String user = basic.user();
+        Supplier<Optional<Identity>> lookup = () -> find(user, basic.password());
         return refusals.mayBeBehind()
-                ? enqueue(() -> checkInReplica(user, address, lookup)).thenCompose(check -> check)
-                : enqueue(() -> checkNow(user, address, lookup));
+                ? enqueue(() -> checkInReplica(user, source, lookup)).thenCompose(check -> check)
+                : enqueue(() -> checkNow(user, source, lookup));
     }
 
     /** Accepts a matching password at once, so that operators can sign in to a node without a quorum. */
     private CompletableFuture<Identity> checkInReplica(
-            String user, String address, Supplier<Optional<Identity>> lookup) {
-        loginThrottle.requireNotThrottled(address);
-        if (staleThrottle.isThrottled(address)) {
-            return checkAfterBarrier(user, address, lookup);
+            String user, Source source, Supplier<Optional<Identity>> lookup) {
+        loginThrottle.requireNotThrottled(source.key);
+        if (undecidedThrottle.isThrottled(source.key)) {
+            return checkAfterBarrier(user, source, lookup);
         }
         Optional<User> before = policy.user(user);
         Optional<Identity> found = lookup.get();
         if (found.isPresent()) {
-            return CompletableFuture.completedFuture(checkNow(user, address, () -> found));
+            return CompletableFuture.completedFuture(checkNow(user, source, () -> found));
         }
-        staleThrottle.failed(address, user);
+        undecidedThrottle.failed(source.key, user);
         // An identity store may lock accounts, so it must not see one wrong password twice.
-        return checkAfterBarrier(user, address, () -> policy.user(user).equals(before) ? found : lookup.get());
+        return checkAfterBarrier(user, source, () -> policy.user(user).equals(before) ? found : lookup.get());
     }
 
     private CompletableFuture<Identity> checkAfterBarrier(
-            String user, String address, Supplier<Optional<Identity>> lookup) {
-        return refusals.catchUp().thenCompose(done -> enqueue(() -> checkNow(user, address, lookup)));
+            String user, Source source, Supplier<Optional<Identity>> lookup) {
+        return refusals.catchUp().thenCompose(done -> enqueue(() -> checkNow(user, source, lookup)));
     }
 
-    private Identity checkNow(String user, String address, Supplier<Optional<Identity>> lookup) {
-        // Check the throttle again, because other attempts from this address may have failed while this one was queued.
-        loginThrottle.requireNotThrottled(address);
+    private Identity checkNow(String user, Source source, Supplier<Optional<Identity>> lookup) {
+        // Check the throttle again, because other attempts from this source may have failed while this one was queued.
+        loginThrottle.requireNotThrottled(source.key);
         Identity identity = lookup.get().orElseThrow(() -> {
-            loginThrottle.failed(address, user);
+            loginThrottle.failed(source.key, user);
             return wrong();
         });
-        loginThrottle.succeeded(address, user);
-        staleThrottle.succeeded(address, user);
+        if (!source.isKnownUser) {
+            loginThrottle.succeeded(source.key, user);
+        }
+        undecidedThrottle.succeeded(source.key, user);
         return identity;
     }
 

@@ -5,12 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -33,12 +31,6 @@ public final class VerifiedHeaderCache {
     /** The heap overhead of one role name, excluding its characters. */
     private static final int ROLE_BYTES = 50;
 
-    /** The heap size of one address from which a header has come. */
-    private static final int ADDRESS_BYTES = 120;
-
-    /** The most addresses that are remembered for a header. Each further one must be admitted for every call. */
-    private static final int ADDRESSES_MAX = 1_000;
-
     private static final int KEY_BYTES = 32;
 
     /**
@@ -52,78 +44,48 @@ public final class VerifiedHeaderCache {
     private final byte[] key = new byte[KEY_BYTES];
 
     /** In LRU order. Guarded by {@code this}. */
-    private final Map<ByteBuffer, Known> identities = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Key, Known> identities = new LinkedHashMap<>(16, 0.75f, true);
 
     /** The estimated heap size of {@link #identities}. Guarded by {@code this}. */
     private long bytes;
 
-    private record Known(Identity identity, long sinceNanos, long roleBytes, Set<String> addresses) {
+    /** The salted hash of a header. */
+    record Key(ByteBuffer hash) {}
 
-        long bytes() {
-            return ENTRY_BYTES + roleBytes + (long) ADDRESS_BYTES * addresses.size();
-        }
-    }
+    private record Known(Identity identity, long sinceNanos, long bytes) {}
 
     public VerifiedHeaderCache(RandomGenerator random, LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         random.nextBytes(key);
     }
 
-    /**
-     * @param admission runs if the header has so far come only from other addresses, and throws to refuse it. Without
-     *     it, a throttled address could go on guessing a password that another client uses
-     */
-    public Optional<Identity> find(String header, String address, Runnable admission) {
-        ByteBuffer hash = hash(header);
-        synchronized (this) {
-            Known known = identities.get(hash);
-            if (known == null || isExpired(known)) {
-                return Optional.empty();
-            }
-            if (!known.addresses.contains(address)) {
-                admission.run();
-                addAddress(known, address);
-            }
-            return Optional.of(known.identity);
-        }
+    synchronized Optional<Identity> find(Key header) {
+        return Optional.ofNullable(identities.get(header))
+                .filter(known -> !isExpired(known))
+                .map(Known::identity);
     }
 
     private boolean isExpired(Known known) {
         return known.identity instanceof Identity.Named && nanoClock.getAsLong() - known.sinceNanos >= NAMED_NANOS;
     }
 
-    public void add(String header, String address, Identity identity) {
+    synchronized void add(Key header, Identity identity) {
         long roleBytes = identity instanceof Identity.Named named
-                ? named.roles().stream()
+                ? named.providerRoles().stream()
                         .mapToLong(role -> ROLE_BYTES + role.length())
                         .sum()
                 : 0;
-        ByteBuffer hash = hash(header);
-        synchronized (this) {
-            Known replaced = identities.get(hash);
-            Known added = new Known(
-                    identity,
-                    nanoClock.getAsLong(),
-                    roleBytes,
-                    replaced == null ? new HashSet<>(2) : replaced.addresses);
-            identities.put(hash, added);
-            bytes += added.bytes() - (replaced == null ? 0 : replaced.bytes());
-            addAddress(added, address);
-        }
-    }
-
-    private void addAddress(Known known, String address) {
-        if (known.addresses.size() < ADDRESSES_MAX && known.addresses.add(address)) {
-            bytes += ADDRESS_BYTES;
-        }
+        Known added = new Known(identity, nanoClock.getAsLong(), ENTRY_BYTES + roleBytes);
+        Known replaced = identities.put(header, added);
+        bytes += added.bytes() - (replaced == null ? 0 : replaced.bytes());
         for (Iterator<Known> oldest = identities.values().iterator(); bytes > BYTES_MAX; oldest.remove()) {
             bytes -= oldest.next().bytes();
         }
     }
 
-    private ByteBuffer hash(String header) {
+    Key keyOf(String header) {
         MessageDigest digest = Sha256.newDigest();
         digest.update(key);
-        return ByteBuffer.wrap(digest.digest(header.getBytes(StandardCharsets.UTF_8)));
+        return new Key(ByteBuffer.wrap(digest.digest(header.getBytes(StandardCharsets.UTF_8))));
     }
 }
