@@ -5,7 +5,6 @@ import io.mq.core.access.AccessToken;
 import io.mq.core.error.BrokerException;
 import io.mq.core.session.auth.AuthorizationHeader.Basic;
 import io.mq.core.session.auth.AuthorizationHeader.Bearer;
-import io.mq.core.session.auth.VerifiedHeaderCache.Key;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +37,7 @@ public final class HeaderSignIns {
 
     /** @throws BrokerException if the header is refused at once; later refusals fail the future */
     public CompletableFuture<Identity> identify(String header, String address, ProvenPasswords connection) {
-        Key key = cache.keyOf(header);
+        VerifiedHeaderCache.Key key = cache.keyOf(header);
         Optional<Identity> cached = cache.find(key).filter(this::isValid);
         boolean isProven = connection.contains(address, key);
         if (cached.isPresent() && (isProven || AuthorizationHeader.isBearer(header))) {
@@ -62,7 +61,7 @@ public final class HeaderSignIns {
         });
     }
 
-    private CompletableFuture<Identity> cache(Key key, CompletableFuture<Identity> check) {
+    private CompletableFuture<Identity> cache(VerifiedHeaderCache.Key key, CompletableFuture<Identity> check) {
         return check.thenApply(identity -> {
             cache.add(key, identity);
             return identity;
