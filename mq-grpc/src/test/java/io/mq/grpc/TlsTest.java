@@ -33,6 +33,7 @@ class TlsTest {
     final ServerFixture server = ServerFixture.with(
             "mq.tls.certificate=" + files.file("server.pem"),
             "mq.tls.key=" + files.file("server.key"),
+            "mq.access.sign-in=off",
             "mq.tls.client-authority=" + files.file("clients.pem"),
             "mq.cluster.tls.keystore=" + files.file("node.both"),
             "mq.cluster.tls.truststore=" + files.file("nodes.pem"));

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +65,7 @@ public final class TestKafkaCluster implements AutoCloseable {
                 .toList();
         for (String address : seeds) {
             String name = "n" + seeds.indexOf(address);
-            Map<String, String> settings = Map.of(
+            Map<String, String> settings = new HashMap<>(Map.of(
                     "mq.node-id",
                     name,
                     "mq.data-dir",
@@ -84,7 +85,8 @@ public final class TestKafkaCluster implements AutoCloseable {
                     "mq.limits.message-bytes-max",
                     "512KiB",
                     "mq.storage.free-bytes-min",
-                    "1");
+                    "1"));
+            settings.put("mq.access.sign-in", "off");
             running.add(open(Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)))));
         }
         await().atMost(FORMATION_TIMEOUT)

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * An HTTP client that sends requests byte for byte. Tests need it for malformed requests, which ordinary clients would
@@ -24,14 +25,15 @@ public record RawHttp(InetSocketAddress server) {
     /**
      * Sends a request on a new connection.
      *
-     * @param headers complete header lines; Host, Connection and Content-Length are added
+     * @param headers complete header lines; Connection, Content-Length and a missing Host are added
      */
     public Answer send(String method, String target, byte[] body, String... headers) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(server, TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             ByteArrayOutputStream request = new ByteArrayOutputStream();
-            request.writeBytes((method + " " + target + " HTTP/1.1\r\nHost: mq\r\nConnection: close\r\nContent-Length: "
+            String host = Stream.of(headers).anyMatch(line -> line.startsWith("Host:")) ? "" : "Host: mq\r\n";
+            request.writeBytes((method + " " + target + " HTTP/1.1\r\n" + host + "Connection: close\r\nContent-Length: "
                             + body.length + "\r\n")
                     .getBytes(StandardCharsets.UTF_8));
             for (String header : headers) {

@@ -18,6 +18,7 @@ import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.tls.NodeTls;
+import io.mq.web.filter.AnonymousAccess;
 import io.mq.web.filter.FrontFilter;
 import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.forward.HttpForwarderBean;
@@ -164,9 +165,10 @@ public final class WebFixture implements AutoCloseable {
             }
         };
         HttpAuthenticator authenticator = new HttpAuthenticator(node.sessions());
+        AnonymousAccess anonymous = new AnonymousAccess(configuration, tls, /* isStockServer= */ false);
         WebappContext context = new WebappContext("mq");
         filter(context, new DeferredCompletion());
-        filter(context, new FrontFilter(authenticator));
+        filter(context, new FrontFilter(authenticator, anonymous));
         serve(context, new ApiApplication(), beans);
         serve(context, new MetricsApplication(), beans);
         context.addServlet("openapi", new OpenApiPage()).addMapping(OpenApiPage.PATH);
@@ -200,7 +202,7 @@ public final class WebFixture implements AutoCloseable {
                 tls,
                 authenticator,
                 leaderWait,
-                new PublishShortcut(broker.router(), authenticator));
+                new PublishShortcut(broker.router(), authenticator, anonymous));
     }
 
     /** Uses a long connect timeout, so that a busy machine does not make the leader appear unreachable. */

@@ -2,6 +2,7 @@ package io.mq.ejb.audit;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.NioDisk;
 import io.mq.core.session.Audit;
 import jakarta.json.Json;
 import jakarta.json.JsonObjectBuilder;
@@ -9,7 +10,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -58,7 +58,7 @@ public final class AuditFile implements Audit, Closeable {
 
     /** @param bytesMax the size limit for all audit files together */
     public static AuditFile open(Path directory, long bytesMax) throws IOException {
-        Files.createDirectories(directory);
+        new NioDisk().createDirectories(directory);
         // Escape percent signs, which are special in a FileHandler pattern.
         String pattern = directory.toString().replace("%", "%%") + "/" + PATTERN;
         FileHandler file = new FileHandler(pattern, Math.max(1, bytesMax / FILES), FILES, true);

@@ -1,6 +1,7 @@
 package io.mq.ejb.derby;
 
 import io.mq.core.file.DiskFullException;
+import io.mq.core.file.NioDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -65,15 +66,21 @@ final class DerbyDatabase implements Closeable {
      */
     private static void create(Path directory) throws IOException, SQLException {
         Path unfinished = directory.resolveSibling(directory.getFileName() + UNFINISHED_SUFFIX);
-        Files.createDirectories(directory.getParent());
+        NioDisk disk = new NioDisk();
+        disk.createDirectories(directory.getParent());
         DerbySystem.start(directory.getParent());
         deleteTree(unfinished);
-        try (DerbyDatabase database = new DerbyDatabase(unfinished)) {
+        // Derby insists on creating the directory itself, so a private parent hides it until it is closed too.
+        disk.createDirectory(unfinished);
+        Path created = unfinished.resolve(directory.getFileName());
+        try (DerbyDatabase database = new DerbyDatabase(created)) {
             database.source.setCreateDatabase("create");
             database.transact(connection -> Schema.upgrade(connection, Schema.OLDEST));
         }
-        fsyncTree(unfinished);
-        Files.move(unfinished, directory, StandardCopyOption.ATOMIC_MOVE);
+        disk.closeToOthers(created, name -> true);
+        fsyncTree(created);
+        Files.move(created, directory, StandardCopyOption.ATOMIC_MOVE);
+        Files.delete(unfinished);
         force(directory.getParent());
     }
 

@@ -1,11 +1,8 @@
 package io.mq.ejb.monitoring;
 
-import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerHealth;
 import io.mq.core.broker.BrokerStatus;
-import io.mq.core.config.AccessSettings;
-import io.mq.core.config.Configuration;
 import io.mq.core.error.StartupReport;
 import jakarta.ejb.EJBException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -30,9 +27,6 @@ public class HealthChecks {
     /** Resolves the broker lazily, because the container discovers and calls the checks before the broker exists. */
     @Inject
     private Provider<Broker> provider;
-
-    @Inject
-    private Provider<Configuration> configuration;
 
     private volatile Broker broker;
 
@@ -88,9 +82,9 @@ public class HealthChecks {
                         .build();
     }
 
-    /** A stock server serves {@code /health} itself, so mq cannot authenticate the caller there. */
-    private boolean mayShowDetails() {
-        return StartupReport.hasLauncher() || configuration.get().get(AccessSettings.SIGN_IN) != SignIn.REQUIRED;
+    /** A stock server serves {@code /health} itself, so mq cannot check the caller there. */
+    private static boolean mayShowDetails() {
+        return StartupReport.hasLauncher();
     }
 
     /** @throws EJBException if the broker has not been created yet */

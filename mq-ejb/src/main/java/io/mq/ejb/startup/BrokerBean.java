@@ -91,6 +91,9 @@ public class BrokerBean {
             configuration =
                     ProcessSource.read(others.getPropertyNames(), key -> others.getOptionalValue(key, String.class));
             LogLevel.set(configuration);
+            if (hasIdentityStore()) {
+                configuration = configuration.withWayToSignIn();
+            }
             if (!StartupReport.hasLauncher()) {
                 StockServer.requireUrlInCluster(configuration);
             }
@@ -159,9 +162,7 @@ public class BrokerBean {
      */
     @SuppressWarnings("BanJNDI") // The JNDI name is constant. Injecting ContextService would start it even if unused.
     private ExternalUsers containerUsers() {
-        // Look for an IdentityStore rather than an IdentityStoreHandler, because the container always provides a
-        // handler.
-        if (beans.select(IdentityStore.class).isUnsatisfied()) {
+        if (!hasIdentityStore()) {
             return ExternalUsers.NONE;
         }
         try {
@@ -173,6 +174,11 @@ public class BrokerBean {
         } catch (NamingException e) {
             throw new IllegalStateException("the container has no default ContextService", e);
         }
+    }
+
+    /** The container always provides an IdentityStoreHandler, so only a store tells. */
+    private boolean hasIdentityStore() {
+        return !beans.select(IdentityStore.class).isUnsatisfied();
     }
 
     private Broker open(BrokerConfig config, Optional<ClusterConfig> cluster, BrokerMetrics metrics) {

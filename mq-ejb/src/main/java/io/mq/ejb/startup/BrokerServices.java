@@ -79,6 +79,7 @@ public final class BrokerServices implements AutoCloseable {
         SignInGuard.check(NioDisk.readOnly(), configuration);
         certificates = CertificateWatch.start(tls);
         broker = opener.apply(metrics);
+        protectData();
         diskProbe = broker.status().startDiskProbe(configuration.get(StorageSettings.SLOW_FSYNC));
         broker.status().addProblemSource(tls::problems);
         Exposure.warning(configuration).ifPresent(this::warn);
@@ -91,6 +92,22 @@ public final class BrokerServices implements AutoCloseable {
                 configuration.get(AccessSettings.SCRAM));
         metrics.addSignInsOf(sessions);
         metrics.addCertificatesOf(tls);
+    }
+
+    /** Neither a full disk nor a file system without modes may prevent the start. */
+    private void protectData() {
+        NioDisk disk = new NioDisk();
+        Path root = broker.status().dataDirectory();
+        try {
+            SignInGuard.opened(disk, configuration, broker.accessEntries().policy());
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "Cannot record in {0} that sign-in is on; the next start retries: {1}", root, e);
+        }
+        if (!disk.closeToOthers(root, name -> true)) {
+            warn(
+                    "Other users of this machine can read %s, and mq cannot change that: make the node's user the owner of all its files, or mount it with modes that exclude others"
+                            .formatted(root));
+        }
     }
 
     private Audit audit() {

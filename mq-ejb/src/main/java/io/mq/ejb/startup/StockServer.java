@@ -26,6 +26,10 @@ final class StockServer {
     }
 
     static Optional<String> warning(Configuration configuration) {
+        if (configuration.signIn().isEmpty()) {
+            return Optional.of(
+                    "REST and the console serve only clients on this machine, with full access, and no requests from other nodes: run 'mq secure', or set mq.access.sign-in");
+        }
         if (configuration.get(AccessSettings.SIGN_IN) != SignIn.REQUIRED) {
             return Optional.of(
                     "Anyone who can reach this server's HTTP listeners can read, write and delete everything: run 'mq secure', or require authentication with mq.access.sign-in=required");

@@ -144,7 +144,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
                 FeatureLevels.FIRST,
                 node.masterKeys(),
                 node.kafka(),
-                node.replicationFactor());
+                node.replicationFactor(),
+                node.usesSignIn());
     }
 
     CompletableFuture<byte[]> ask(String nodeId, byte[] request, Duration timeout) {

@@ -47,6 +47,9 @@ public class FrontFilter extends HttpFilter {
     @Inject
     private CurrentRequest current;
 
+    @Inject
+    private AnonymousAccess anonymous;
+
     /** The servlet paths under which JAX-RS checks the HTTP method, so that this filter does not have to. */
     private static final Set<String> RESOURCES = Set.of(BasePaths.API, BasePaths.METRICS);
 
@@ -54,7 +57,8 @@ public class FrontFilter extends HttpFilter {
     public FrontFilter() {}
 
     @SuppressWarnings("UnnecessaryAssignment") // Tests have no container to inject the field.
-    public FrontFilter(HttpAuthenticator authenticator) {
+    public FrontFilter(HttpAuthenticator authenticator, AnonymousAccess anonymous) {
+        this.anonymous = anonymous;
         this.authenticator = authenticator;
         this.current = new CurrentRequest();
     }
@@ -71,6 +75,7 @@ public class FrontFilter extends HttpFilter {
         HttpServletResponse response = SecurityHeaders.applyTo(request, bare);
         HttpServletRequest readable;
         try {
+            anonymous.admit(request);
             readable = new ValidatedRequest(request);
             Exchange exchange = exchangeOf(request);
             authenticator.admit(request);

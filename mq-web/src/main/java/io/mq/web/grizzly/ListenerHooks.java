@@ -6,6 +6,7 @@ import io.mq.core.config.NodeSettings;
 import io.mq.core.memory.MemoryBudget;
 import io.mq.core.tls.NodeTls;
 import io.mq.core.tls.ServerTls;
+import io.mq.web.filter.AnonymousAccess;
 import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.forward.LeaderWait;
 import java.lang.management.ManagementFactory;
@@ -40,7 +41,7 @@ public final class ListenerHooks implements HttpMXBean {
             Runnable announceShutdown) {
         this.announceShutdown = announceShutdown;
         shutdownGrace = configuration.get(NodeSettings.SHUTDOWN_GRACE);
-        shortcut = new PublishShortcut(router, authenticator);
+        shortcut = new PublishShortcut(router, authenticator, new AnonymousAccess(configuration, tls));
         exchanges = ExchangeFilter.install(
                 PayaraListener.transport(), memory, configuration, tls, authenticator, leaderWait, shortcut);
         probes = new HttpServerProbe[] {

@@ -6,6 +6,7 @@ import io.mq.core.cluster.Operation;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.web.console.SecurityHeaders;
+import io.mq.web.filter.AnonymousAccess;
 import io.mq.web.filter.HttpAuthenticator;
 import io.mq.web.problem.Problem;
 import io.mq.web.problem.ProblemMappers;
@@ -31,9 +32,11 @@ public final class PublishShortcut implements Shortcut {
 
     private final Router router;
     private final HttpAuthenticator authenticator;
+    private final AnonymousAccess anonymous;
     private volatile boolean isClosed;
 
-    public PublishShortcut(Router router, HttpAuthenticator authenticator) {
+    public PublishShortcut(Router router, HttpAuthenticator authenticator, AnonymousAccess anonymous) {
+        this.anonymous = anonymous;
         this.router = router;
         this.authenticator = authenticator;
     }
@@ -51,8 +54,11 @@ public final class PublishShortcut implements Shortcut {
             return Optional.empty();
         }
         byte[] bytes = body.get();
-        return Optional.of(CompletableFuture.completedFuture(request)
-                .thenCompose(head -> authenticator.sessionOf(new GrizzlyRequest(head), workers))
+        return Optional.of(CompletableFuture.completedFuture(new GrizzlyRequest(request))
+                .thenCompose(head -> {
+                    anonymous.admit(head);
+                    return authenticator.sessionOf(head, workers);
+                })
                 .thenCompose(session -> session.publish(plain.get().toRequest(bytes)))
                 .exceptionallyCompose(authenticator.refusals()::fail)
                 .handle(PublishShortcut::reply));

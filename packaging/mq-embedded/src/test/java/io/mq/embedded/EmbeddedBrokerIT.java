@@ -3,6 +3,7 @@ package io.mq.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
 import io.mq.client.Message;
 import io.mq.client.MqClient;
@@ -12,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -86,6 +88,33 @@ class EmbeddedBrokerIT {
             assertThat(publish(broker, 1)).isOne();
             assertThat(broker.metrics()).contains("mq_publish_seconds_count 1\n");
         }
+    }
+
+    @Test
+    void directoryAndStoreAreClosedToOtherUsersAndSignInIsNotForgotten() throws IOException {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        Path store = Files.createDirectory(directory.resolve("store"));
+        Files.createFile(store.resolve(".mq-store"));
+        for (Path open : List.of(data, store)) {
+            Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+
+        try (EmbeddedBroker broker = EmbeddedBroker.builder()
+                .dataDirectory(data)
+                .setting("mq.store.url", store.toString())
+                .setting("mq.access.sign-in", "required")
+                .setting("mq.access.audit-bytes", "0")
+                .start()) {
+            assertThat(broker.metrics()).isNotEmpty();
+            for (Path closed : List.of(data, store)) {
+                await().untilAsserted(() -> assertThat(Files.getPosixFilePermissions(closed))
+                        .isEqualTo(PosixFilePermissions.fromString("rwx------")));
+            }
+        }
+
+        assertThatIllegalStateException()
+                .isThrownBy(EmbeddedBroker.builder().dataDirectory(data)::start)
+                .withMessageContaining("mq.access.sign-in");
     }
 
     @Test

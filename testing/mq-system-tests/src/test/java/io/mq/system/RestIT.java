@@ -52,6 +52,23 @@ class RestIT {
         rest = new RestClient(server.httpUrl());
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"/", "/console/main.js", "/health", "/health/ready", "/metrics", "/openapi", "/api/v1/topics"})
+    void foreignHostIsRefused(String path) throws Exception {
+        URI url = URI.create(server.httpUrl());
+        try (Socket page = new Socket(url.getHost(), url.getPort())) {
+            page.getOutputStream()
+                    .write("GET %s HTTP/1.1\r\nHost: site.example\r\nConnection: close\r\n\r\n"
+                            .formatted(path)
+                            .getBytes(StandardCharsets.US_ASCII));
+
+            assertThat(new String(page.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .startsWith("HTTP/1.1 403")
+                    .contains("mq.access.allowed-hosts");
+        }
+    }
+
     @Test
     void aTopicIsCreatedOnceAndDescribed() throws Exception {
         String request = "{\"name\": \"orders\", \"partitions\": 3, \"config\": "

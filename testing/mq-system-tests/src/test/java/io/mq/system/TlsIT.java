@@ -59,6 +59,7 @@ class TlsIT {
         installCertificate("first.both");
         server = ServerProcess.start(ServerOptions.in(directory.resolve("server"))
                 .with("mq.tls.certificate", files.file("shown").toString())
+                .with("mq.access.sign-in", "off")
                 .with("mq.tls.client-authority", files.file("ca.pem").toString()));
     }
 

@@ -48,6 +48,13 @@ sealed interface BootstrapDecision {
                                         node.cluster().orElseThrow()));
             }
         }
+        Optional<NodeInfo> secured = (members.isEmpty() ? present : members)
+                .stream().filter(NodeInfo::usesSignIn).findFirst();
+        if (secured.isPresent() && config.signIn().isEmpty()) {
+            return new Wait(
+                    "node %s is secured, but sign-in is not configured on this node, so anyone could read the cluster's data here; run 'mq secure --authority DIR', or set mq.access.sign-in as on the other nodes"
+                            .formatted(secured.get().nodeId()));
+        }
         Optional<NodeInfo> rival = present.stream()
                 .filter(node -> node.hasData() && !node.nodeId().equals(self.nodeId()))
                 .findFirst();

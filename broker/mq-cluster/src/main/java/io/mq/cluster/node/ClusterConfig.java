@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.core.access.SignIn;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.config.ClusterSeeds;
 import io.mq.core.config.ClusterSettings;
@@ -32,6 +33,7 @@ import java.util.OptionalInt;
  * @param http the address or URL at which clients and other nodes reach this node's REST API
  * @param certificates empty if nodes communicate without TLS
  * @param zone the node's failure domain; empty for none
+ * @param signIn empty if sign-in is off only by default
  */
 public record ClusterConfig(
         String nodeId,
@@ -46,7 +48,8 @@ public record ClusterConfig(
         HostAndPort grpc,
         String http,
         Optional<LiveCertificates> certificates,
-        String zone) {
+        String zone,
+        Optional<SignIn> signIn) {
 
     /**
      * Reads the cluster settings. Returns empty for a single node.
@@ -78,7 +81,8 @@ public record ClusterConfig(
                         .orElseGet(() -> reachable(configuration, NodeSettings.HTTP_ADDR, address)
                                 .toString()),
                 NodeFiles.certificates(configuration, address),
-                configuration.get(ClusterSettings.ZONE));
+                configuration.get(ClusterSettings.ZONE),
+                configuration.signIn());
     }
 
     private static ClusterSeeds seeds(Configuration configuration, HostAndPort address) {

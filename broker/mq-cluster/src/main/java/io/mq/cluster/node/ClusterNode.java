@@ -14,6 +14,7 @@ import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardReplica;
 import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.access.SignIn;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.NodeMembership;
 import io.mq.core.broker.client.ClientPeers;
@@ -208,7 +209,8 @@ public final class ClusterNode implements NodeMembership, Closeable {
                 FeatureLevels.FIRST,
                 masterKeys,
                 Optional.empty(),
-                config.replicationFactor());
+                config.replicationFactor(),
+                config.signIn().filter(mode -> mode != SignIn.OFF).isPresent());
     }
 
     @Override

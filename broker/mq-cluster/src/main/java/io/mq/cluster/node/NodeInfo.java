@@ -26,6 +26,7 @@ import java.util.UUID;
  * @param masterKeys the ids of the node's master keys
  * @param kafka the advertised address of the node's Kafka listener; empty while none is open
  * @param replicationFactor the number of voters per shard that the node is configured with; 0 from older versions
+ * @param usesSignIn whether sign-in is optional or required at the node
  */
 public record NodeInfo(
         NodeAddresses addresses,
@@ -41,7 +42,8 @@ public record NodeInfo(
         int reachedLevel,
         Set<Long> masterKeys,
         Optional<HostAndPort> kafka,
-        int replicationFactor) {
+        int replicationFactor,
+        boolean usesSignIn) {
 
     public String nodeId() {
         return addresses.nodeId();
@@ -84,7 +86,8 @@ public record NodeInfo(
                 reachedLevel,
                 masterKeys,
                 kafka,
-                replicationFactor);
+                replicationFactor,
+                usesSignIn);
     }
 
     NodeInfo withDraining(boolean draining) {
@@ -118,7 +121,8 @@ public record NodeInfo(
                 reached,
                 masterKeys,
                 kafkaAddress,
-                replicationFactor);
+                replicationFactor,
+                usesSignIn);
     }
 
     public byte[] encoded() {
@@ -145,6 +149,7 @@ public record NodeInfo(
             out.writeUTF(kafka.map(HostAndPort::host).orElse(""));
             out.writeInt(kafka.map(HostAndPort::port).orElse(0));
             out.writeInt(replicationFactor);
+            out.writeBoolean(usesSignIn);
         });
     }
 
@@ -172,6 +177,8 @@ public record NodeInfo(
             kafka = Optional.of(new HostAndPort(in.readUTF(), in.readInt())).filter(address -> address.port() > 0);
         }
         int replicationFactor = in.available() > 0 ? in.readInt() : 0;
+        // Versions up to 0.6.0 do not tell, but need node certificates for sign-in.
+        boolean usesSignIn = in.available() > 0 ? in.readBoolean() : takesTls;
         return new NodeInfo(
                 new NodeAddresses(nodeId, grpc, http, takesTls, zone),
                 peerId,
@@ -186,7 +193,8 @@ public record NodeInfo(
                 reachedLevel,
                 masterKeys,
                 kafka,
-                replicationFactor);
+                replicationFactor,
+                usesSignIn);
     }
 
     /** Reads a feature level. Old nodes do not send this field, so a missing field means the first level. */

@@ -145,6 +145,8 @@ public final class RatisNode implements Closeable {
     public void start(UUID cluster) throws IOException {
         RatisGlobals.initialize();
         requireFreePort();
+        // Ratis would create it open to other users.
+        disk.createDirectories(config.logs());
         int stored = new LogFiles(disk).prepare(config.logs());
         Parameters parameters = RatisProperties.tlsParameters(config);
         rollbackCheck.ifPresent(check -> RollbackGuard.install(parameters, check));

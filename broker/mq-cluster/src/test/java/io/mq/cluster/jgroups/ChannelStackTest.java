@@ -130,7 +130,8 @@ class ChannelStackTest {
                 plain.grpc(),
                 plain.http(),
                 plain.certificates(),
-                plain.zone());
+                plain.zone(),
+                Optional.empty());
     }
 
     @Test

@@ -2,8 +2,10 @@ package io.mq.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.core.access.SignIn;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.SocketAddresses.HostAndPort;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -22,13 +24,17 @@ class BootstrapDecisionTest {
     private static final NodeInfo D = NodeInfos.of("d");
 
     private static NodeInfo withData(NodeInfo node) {
+        return with(node, true, false);
+    }
+
+    private static NodeInfo with(NodeInfo node, boolean hasData, boolean usesSignIn) {
         return new NodeInfo(
                 node.addresses(),
                 node.peerId(),
                 node.cluster(),
                 node.clusterAddress(),
                 node.raftAddress(),
-                true,
+                hasData,
                 false,
                 true,
                 1,
@@ -36,7 +42,8 @@ class BootstrapDecisionTest {
                 FeatureLevels.FIRST,
                 node.masterKeys(),
                 node.kafka(),
-                node.replicationFactor());
+                node.replicationFactor(),
+                usesSignIn);
     }
 
     private static ClusterConfig listed() {
@@ -65,6 +72,19 @@ class BootstrapDecisionTest {
             }
         }
         return forming;
+    }
+
+    @Test
+    void nodeWithoutSignInSettingNeitherJoinsNorFormsSecuredCluster() throws IOException {
+        NodeInfo secured = NodeInfo.decode(with(B, false, true).encoded());
+        List<NodeInfo> running = List.of(A, secured.withCluster(CLUSTER));
+
+        assertWaits(BootstrapDecision.of(A, running, 0, listed()), "node b is secured");
+        assertWaits(BootstrapDecision.of(A, List.of(A, secured, C), 0, listed()), "mq.access.sign-in");
+        for (SignIn chosen : SignIn.values()) {
+            assertThat(BootstrapDecision.of(A, running, 0, ClusterConfigs.withSignIn(listed(), chosen)))
+                    .isEqualTo(new BootstrapDecision.Join(CLUSTER));
+        }
     }
 
     @Test

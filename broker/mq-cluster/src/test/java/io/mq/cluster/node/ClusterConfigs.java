@@ -1,5 +1,6 @@
 package io.mq.cluster.node;
 
+import io.mq.core.access.SignIn;
 import io.mq.core.config.ClusterSeeds;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.tls.LiveCertificates;
@@ -49,7 +50,8 @@ public final class ClusterConfigs {
                 address,
                 address.toString(),
                 certificates,
-                "");
+                "",
+                Optional.empty());
     }
 
     static ClusterConfig withShards(ClusterConfig config, OptionalInt shards) {
@@ -66,6 +68,19 @@ public final class ClusterConfigs {
 
     private static ClusterConfig copy(
             ClusterConfig config, OptionalInt shards, long snapshotBytesPerSecond, String zone) {
+        return copy(config, shards, snapshotBytesPerSecond, zone, config.signIn());
+    }
+
+    static ClusterConfig withSignIn(ClusterConfig config, SignIn mode) {
+        return copy(config, config.shards(), config.snapshotBytesPerSecond(), config.zone(), Optional.of(mode));
+    }
+
+    private static ClusterConfig copy(
+            ClusterConfig config,
+            OptionalInt shards,
+            long snapshotBytesPerSecond,
+            String zone,
+            Optional<SignIn> signIn) {
         return new ClusterConfig(
                 config.nodeId(),
                 config.address(),
@@ -79,6 +94,7 @@ public final class ClusterConfigs {
                 config.grpc(),
                 config.http(),
                 config.certificates(),
-                zone);
+                zone,
+                signIn);
     }
 }

@@ -29,7 +29,7 @@ class NodeInfoTest {
     @Test
     void nodeOfOlderVersionHasNoKafkaAddress() throws IOException {
         byte[] bytes = LISTENING.encoded();
-        byte[] older = Arrays.copyOf(bytes, bytes.length - Short.BYTES - "kafka".length() - 2 * Integer.BYTES);
+        byte[] older = Arrays.copyOf(bytes, bytes.length - Short.BYTES - "kafka".length() - 2 * Integer.BYTES - 1);
 
         assertThat(NodeInfo.decode(older)).isEqualTo(PLAIN);
     }

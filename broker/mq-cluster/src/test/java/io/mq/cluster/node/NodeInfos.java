@@ -69,6 +69,7 @@ public final class NodeInfos {
                 reachedLevel,
                 Set.of(),
                 Optional.empty(),
-                replicationFactor);
+                replicationFactor,
+                false);
     }
 }

@@ -157,7 +157,8 @@ class VoterCoordinatorTest {
                     1,
                     Set.of(),
                     Optional.empty(),
-                    0);
+                    0,
+                    false);
             nodes.add(NodeInfo.decode(node.encoded()));
         }
         return nodes;

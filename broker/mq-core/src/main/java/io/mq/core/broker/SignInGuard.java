@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.access.AccessPolicy;
+import io.mq.core.access.SignIn;
 import io.mq.core.config.AccessSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.NodeSettings;
@@ -11,14 +13,18 @@ import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
- * Keeps a restored node from serving protected data without sign-in. A snapshot has the users and rules, but not the
- * settings that enforce them, and sign-in is off by default.
+ * Keeps a node from serving protected data after it has lost the settings that protect it. Sign-in is off by default,
+ * and a snapshot or a partial copy of the data directory has the users and rules, but not those settings.
  */
 public final class SignInGuard {
 
-    private static final String MARKER = "restored-with-users";
+    private static final String MARKER = "sign-in-used";
+
+    /** Versions up to 0.6.0 mark only restored directories, but keep an audit log only while sign-in is on. */
+    private static final List<String> EVIDENCE = List.of(MARKER, "restored-with-users", "audit");
 
     private SignInGuard() {}
 
@@ -29,27 +35,52 @@ public final class SignInGuard {
         }
     }
 
-    /** Durably marks the data directory. */
+    /** Durably marks the data directory. The mark stays when sign-in is turned off, so that setting must stay too. */
     public static void mark(Disk disk, Path root) throws IOException {
-        disk.replace(root.resolve(MARKER), new byte[0]);
+        if (!disk.exists(root.resolve(MARKER))) {
+            disk.replace(root.resolve(MARKER), new byte[0]);
+        }
     }
 
     public static boolean blocks(Disk disk, Path root, Configuration configuration) throws IOException {
-        return !configuration.isGiven(AccessSettings.SIGN_IN) && disk.exists(root.resolve(MARKER));
+        for (String name : EVIDENCE) {
+            if (configuration.signIn().isEmpty() && disk.exists(root.resolve(name))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** @throws StartupException if the data directory is marked, and no setting turns sign-in on or off */
     public static void check(Disk disk, Configuration configuration) {
-        Path root = configuration.get(NodeSettings.DATA_DIR);
         try {
-            if (blocks(disk, root, configuration)) {
-                throw new StartupException(
-                        StartupFailure.BAD_CONFIGURATION,
-                        "%s was restored or recovered with users or access rules, but sign-in is not configured, so anyone could read the data; run 'mq secure --data-dir %s', or set %s (to off if the node should be open)"
-                                .formatted(root, root, AccessSettings.SIGN_IN.key()));
+            if (blocks(disk, configuration.get(NodeSettings.DATA_DIR), configuration)) {
+                throw refusal(configuration);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Marks the data directory of an open broker if sign-in is on.
+     *
+     * @throws StartupException if an administrator from {@code mq secure} exists, and no setting turns sign-in on or off
+     */
+    public static void opened(Disk disk, Configuration configuration, AccessPolicy policy) throws IOException {
+        if (configuration.get(AccessSettings.SIGN_IN) != SignIn.OFF) {
+            mark(disk, configuration.get(NodeSettings.DATA_DIR));
+        } else if (configuration.signIn().isEmpty()
+                && policy.users().stream().anyMatch(user -> !user.origin().isEmpty())) {
+            throw refusal(configuration);
+        }
+    }
+
+    private static StartupException refusal(Configuration configuration) {
+        Path root = configuration.get(NodeSettings.DATA_DIR);
+        return new StartupException(
+                StartupFailure.BAD_CONFIGURATION,
+                "the data in %s was protected by sign-in, but sign-in is not configured now, so anyone could read it; put back security/ or the node's settings, run 'mq secure --data-dir %s', or set %s (to off if the node should be open)"
+                        .formatted(root, root, AccessSettings.SIGN_IN.key()));
     }
 }

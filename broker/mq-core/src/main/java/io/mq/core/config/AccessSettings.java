@@ -15,7 +15,7 @@ public final class AccessSettings {
             "name",
             "off",
             "off, optional, required",
-            "Whether clients must authenticate. With off, all operations are allowed. With optional, the access rules apply only to clients that authenticate.",
+            "Whether clients must authenticate. With off, all operations are allowed. With optional, the access rules apply only to clients that authenticate. If it is not set, configuring a way to sign in makes it required, and a node that has used sign-in does not start.",
             text -> SignIn.valueOf(oneOf(text, "off", "optional", "required")));
 
     /**
@@ -66,7 +66,24 @@ public final class AccessSettings {
             "The reverse proxies whose Forwarded and X-Forwarded-* headers are trusted for the client's address and the request URL.",
             TrustedProxies::parse);
 
+    public static final Setting<HostNames> ALLOWED_HOSTS = GROUP.add(
+            "mq.access.allowed-hosts",
+            "names",
+            "",
+            "DNS names, separated by commas; *.example.com for a domain, or * for all",
+            "Further host names under which the node serves HTTP unless sign-in is required. IP addresses, names without a dot and the node's own names are always served.",
+            HostNames::parse);
+
     private AccessSettings() {}
+
+    /** Returns whether a setting is in use whose only purpose is to authenticate clients. */
+    static boolean hasWayToSignIn(Configuration configuration) {
+        return configuration.get(JwtSettings.KEYS).isPresent()
+                || !configuration.get(JwtSettings.ISSUER).isEmpty()
+                || configuration.get(TlsSettings.CLIENT_AUTHORITY).isPresent()
+                || configuration.get(FIRST_ADMINISTRATOR_FILE).isPresent()
+                || configuration.get(SCRAM);
+    }
 
     private static String oneOf(String text, String... names) {
         return Parsers.word(text, names).toUpperCase(Locale.ROOT).replace('-', '_');

@@ -1,5 +1,6 @@
 package io.mq.core.config;
 
+import io.mq.core.access.SignIn;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import java.util.ArrayList;
@@ -61,7 +62,24 @@ public final class Configuration {
                     StartupFailure.BAD_CONFIGURATION,
                     String.join("; ", errors) + "; see docs/reference/configuration.md");
         }
-        return new Configuration(values, given);
+        Configuration configuration = new Configuration(values, given);
+        return AccessSettings.hasWayToSignIn(configuration) ? configuration.withWayToSignIn() : configuration;
+    }
+
+    /** Returns a configuration that requires sign-in, unless {@code mq.access.sign-in} is set. */
+    public Configuration withWayToSignIn() {
+        if (isGiven(AccessSettings.SIGN_IN)) {
+            return this;
+        }
+        Map<Setting<?>, Object> changed = new HashMap<>(values);
+        changed.put(AccessSettings.SIGN_IN, SignIn.REQUIRED);
+        return new Configuration(changed, given);
+    }
+
+    /** Returns the mode that the settings name or imply, or empty if sign-in is off only by default. */
+    public Optional<SignIn> signIn() {
+        return Optional.of(get(AccessSettings.SIGN_IN))
+                .filter(mode -> mode != SignIn.OFF || isGiven(AccessSettings.SIGN_IN));
     }
 
     @SuppressWarnings("unchecked") // Each value comes from the parser of its own setting.

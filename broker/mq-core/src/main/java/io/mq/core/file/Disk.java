@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The file system operations that mq uses. Production code uses {@link NioDisk}. Tests use a simulated disk that tears
@@ -57,6 +58,25 @@ public interface Disk {
 
     /** Creates a directory, unless it already exists. The parent must exist, and is not fsynced. */
     void createDirectory(Path directory) throws IOException;
+
+    /**
+     * Like {@link #createDirectories}, for the top of a tree that other users of the machine must not read. Only that
+     * directory is closed to them, not its new parents.
+     */
+    default void createPrivateDirectory(Path directory) throws IOException {
+        createDirectories(directory);
+    }
+
+    /**
+     * Closes an existing directory to other users of the machine. If that is impossible, or it also has entries that are
+     * not mq's, closes mq's entries instead.
+     *
+     * @param isOwn tests the name of an entry
+     * @return false if other users can still read an entry of mq
+     */
+    default boolean closeToOthers(Path directory, Predicate<String> isOwn) {
+        return true;
+    }
 
     /** Renames a file atomically, replacing {@code target} if it exists. */
     void rename(Path source, Path target) throws IOException;

@@ -2,6 +2,7 @@ package io.mq.core.file;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -10,10 +11,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The production {@link Disk}, implemented with {@link FileChannel}. */
@@ -105,7 +108,9 @@ public final class NioDisk implements Disk {
     public DiskFile create(Path file) throws IOException {
         try {
             FileChannel channel = FileChannel.open(
-                    file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
+                    file,
+                    Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW),
+                    FileModes.forNew(file, false));
             return new NioFile(file, keyOf(file), channel, false);
         } catch (IOException e) {
             throw translated(file, e);
@@ -134,23 +139,45 @@ public final class NioDisk implements Disk {
 
     @Override
     public void createDirectories(Path directory) throws IOException {
+        createDirectories(directory, true, true);
+    }
+
+    @Override
+    public void createPrivateDirectory(Path directory) throws IOException {
+        createDirectories(directory, true, false);
+    }
+
+    private void createDirectories(Path directory, boolean isPrivate, boolean areParentsPrivate) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
         }
         Path parent = directory.toAbsolutePath().getParent();
-        createDirectories(parent);
-        createDirectory(directory);
+        createDirectories(parent, areParentsPrivate, areParentsPrivate);
+        createDirectory(directory, isPrivate);
         forceDirectory(parent);
     }
 
     @Override
     public void createDirectory(Path directory) throws IOException {
+        createDirectory(directory, true);
+    }
+
+    private static void createDirectory(Path directory, boolean isPrivate) throws IOException {
         try {
-            Files.createDirectory(directory);
+            Files.createDirectory(directory, isPrivate ? FileModes.forNew(directory, true) : new FileAttribute<?>[0]);
         } catch (IOException e) {
             if (!Files.isDirectory(directory)) {
                 throw translated(directory, e);
             }
+        }
+    }
+
+    @Override
+    public boolean closeToOthers(Path directory, Predicate<String> isOwn) {
+        try {
+            return FileModes.close(directory, list(directory), isOwn);
+        } catch (IOException | UncheckedIOException e) {
+            return false;
         }
     }
 

@@ -2,8 +2,11 @@ package io.mq.core.objectstore;
 
 import io.mq.core.file.Disk;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -12,6 +15,8 @@ import java.util.function.BooleanSupplier;
  * is created only while nothing has been stored.
  */
 final class StoreRoot {
+
+    private static final Logger LOG = System.getLogger(StoreRoot.class.getName());
 
     static final String MARKER = ".mq-store";
 
@@ -51,8 +56,14 @@ final class StoreRoot {
                         "the store %s is unreachable: the directory is missing or holds no store; mount it or correct mq.store.url. To start an empty store there, create the file %s"
                                 .formatted(path, path.resolve(MARKER)));
             }
-            disk.createDirectories(path);
+            disk.createPrivateDirectory(path);
             mark();
+        }
+        if (isFirstUse && !disk.closeToOthers(path, StoreRoot::isOwn)) {
+            LOG.log(
+                    Level.WARNING,
+                    "Other users of this machine can read the store {0}, and mq cannot change that: make the user of the node its owner, or mount it with modes that exclude others",
+                    path);
         }
         wasPresent = true;
     }
@@ -60,7 +71,17 @@ final class StoreRoot {
     /** Recognizes a store without a marker, such as a downloaded bucket. */
     private boolean hasHistory() throws IOException {
         return disk.list(path).stream()
-                .anyMatch(child -> child.getFileName().toString().matches("[0-9a-f]{12}"));
+                .anyMatch(child -> isHistory(child.getFileName().toString()));
+    }
+
+    private static boolean isHistory(String name) {
+        return name.matches("[0-9a-f]{12}");
+    }
+
+    private static boolean isOwn(String name) {
+        return isHistory(name)
+                || Set.of(MARKER, DirectoryObjectStore.UPLOADS, "manifests", "writers")
+                        .contains(name);
     }
 
     private void mark() throws IOException {

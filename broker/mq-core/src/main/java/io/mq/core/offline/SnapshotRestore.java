@@ -194,7 +194,7 @@ public final class SnapshotRestore {
         if (!isResumed) {
             verify(snapshots, mode, manifest);
         }
-        disk.createDirectories(root);
+        DataDirectory.createPrivately(disk, root);
         // Set the owner now, because a retry determines the node's OS user from the owner of this directory.
         context.chown().accept(root);
         try (Closeable lock = DataDirectory.lockFor(StartBlocker.RESTORE, disk, root)) {

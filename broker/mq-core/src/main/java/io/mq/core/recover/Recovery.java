@@ -139,6 +139,7 @@ public final class Recovery {
         if (!byIsUpload.get(false).isEmpty()) {
             identity.copyTiered(requireStore(), new History(plan.oldHistory()), byIsUpload.get(false));
         }
+        DataDirectory.createPrivately(disk, root);
         Path aside = root.resolve(plan.files().aside());
         disk.createDirectories(aside);
         disk.replace(aside.resolve("report.txt"), plan.report().getBytes(StandardCharsets.UTF_8));

@@ -1,7 +1,6 @@
 package io.mq.core.recover;
 
 import io.mq.core.broker.shard.RequiredKeys;
-import io.mq.core.config.AccessSettings;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.PropertiesFile;
@@ -188,7 +187,7 @@ final class RecoveryPlanner {
                     .formatted(root));
         }
         isProtected |= !catalog.image().rows(AccessState.ENTRIES).isEmpty();
-        if (isProtected && !context.configuration().isGiven(AccessSettings.SIGN_IN)) {
+        if (isProtected && context.configuration().signIn().isEmpty()) {
             report.todo(
                     "The node had users, so it starts only with mq.access.sign-in set. Use its old settings, or run 'mq secure'.");
         }

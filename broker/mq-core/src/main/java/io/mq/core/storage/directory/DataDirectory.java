@@ -41,6 +41,7 @@ import java.util.stream.Stream;
  * <tr><td>{@code disk-probe}</td><td>rewritten to measure the latency of the disk</td></tr>
  * <tr><td>{@code set-aside/}</td><td>files that {@code mq recover} has replaced</td></tr>
  * <tr><td>{@code security/}</td><td>settings and certificates created by {@code mq secure}</td></tr>
+ * <tr><td>{@code sign-in-used}</td><td>keeps the node from starting open by accident</td></tr>
  * <tr><td>{@code runtime/}</td><td>files unpacked by the application server; may be deleted while no node
  * runs</td></tr>
  * </table>
@@ -83,7 +84,7 @@ public final class DataDirectory implements Closeable {
         try {
             // Check before locking, so that no lock file is created in a directory that does not belong to mq.
             requireMqDirectory(disk, root);
-            disk.createDirectories(root);
+            createPrivately(disk, root);
             lock = lock(disk, root);
             return new DataDirectory(disk, root, lock, readOrCreateNodeId(disk, root, newNodeId, now));
         } catch (DiskFullException e) {
@@ -99,6 +100,12 @@ public final class DataDirectory implements Closeable {
         } catch (StartupException e) {
             throw closing(lock, e);
         }
+    }
+
+    /** Creates a data directory if it is missing, and closes it to other users of the machine as far as possible. */
+    public static void createPrivately(Disk disk, Path root) throws IOException {
+        disk.createPrivateDirectory(root);
+        disk.closeToOthers(root, name -> true);
     }
 
     private static Closeable lock(Disk disk, Path root) throws IOException {
