@@ -5,6 +5,7 @@ import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.topic.Topics;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.session.Authorizer;
 import io.mq.core.session.Session;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.ClientText;
@@ -81,8 +82,13 @@ final class TopicChanges {
 
     private CompletableFuture<CreatableTopicResult> create(Call call, CreatableTopic wanted, boolean isDryRun) {
         String name = wanted.name();
-        call.session().authorizer().require(Operation.CREATE, Kind.TOPIC, name);
-        if (topics.find(name).isPresent()) {
+        Authorizer authorizer = call.session().authorizer();
+        boolean isPresent = topics.find(name).isPresent();
+        // Applications create their topics at each start, and go on if the answer is that they exist.
+        if (!isPresent || !authorizer.sees(Kind.TOPIC, name)) {
+            authorizer.require(Operation.CREATE, Kind.TOPIC, name);
+        }
+        if (isPresent) {
             throw exists(name);
         }
         int partitions = partitions(wanted);

@@ -392,5 +392,11 @@ class TopicAdministrationTest {
         assertThat(kafka.audited())
                 .map(Object::toString)
                 .anyMatch(event -> event.contains("ann.orders") && event.contains("create"));
+
+        access.addRule(true, Subject.user("ann"), Permission.of(List.of("consume"), "topic:theirs*"))
+                .join();
+        assertThat(outcome(ann.createTopics(List.of(named("theirs"))).all())).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);
+        assertThat(outcome(ann.createTopics(List.of(named("theirs-too"))).all()))
+                .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED);
     }
 }

@@ -384,7 +384,7 @@ class CoordinatorTest {
         assertThat(outsider.commit(8)).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
         ClassicMember member = new ClassicMember(client, "g", "t").join();
         assertThat(member.commit(7)).isEqualTo(Errors.NONE);
-        assertThat(kafka.audited()).anyMatch(event -> event.detail().equals("t-0 from 9 to 7"));
+        assertThat(kafka.audited()).anyMatch(event -> event.detail().equals("offsets: t-0 9 → 7"));
         rule(false, "seek group:g");
         assertThat(member.commit(6)).isEqualTo(Errors.GROUP_AUTHORIZATION_FAILED);
         member.leave();

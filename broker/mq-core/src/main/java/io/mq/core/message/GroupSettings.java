@@ -43,8 +43,12 @@ public final class GroupSettings {
             return new Change(copy);
         }
 
+        public <T> Optional<T> find(GroupSetting<T> setting) {
+            return Optional.ofNullable(setting.cast(values.get(setting.tag())));
+        }
+
         public Optional<String> filter() {
-            return Optional.ofNullable(GroupSetting.FILTER.cast(values.get(GroupSetting.FILTER.tag())));
+            return find(GroupSetting.FILTER);
         }
 
         public boolean statesKind() {

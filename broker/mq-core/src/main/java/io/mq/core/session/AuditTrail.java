@@ -1,6 +1,8 @@
 package io.mq.core.session;
 
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
 import io.mq.core.session.Audit.Event;
 import io.mq.core.session.Audit.Outcome;
 import java.time.InstantSource;
@@ -36,7 +38,7 @@ final class AuditTrail {
     }
 
     void refused(String user, String action, String object) {
-        add(user, action, object, Outcome.REFUSED, "");
+        add(user, action, object, Outcome.REFUSED, Detail.EMPTY);
     }
 
     /** Runs a change and records its outcome in the audit log. */
@@ -63,12 +65,8 @@ final class AuditTrail {
             Detail attempted,
             Supplier<CompletableFuture<T>> change,
             Function<? super T, Detail> done) {
-        Consumer<Throwable> failed = failure -> add(
-                user,
-                action,
-                object,
-                Outcome.FAILED,
-                attempted.and("error", Failures.cause(failure).getMessage()).toString());
+        Consumer<Throwable> failed = failure ->
+                add(user, action, object, Outcome.FAILED, attempted.and("error", describe(Failures.cause(failure))));
         CompletableFuture<T> result;
         try {
             result = change.get();
@@ -83,23 +81,26 @@ final class AuditTrail {
             }
             Detail detail = done.apply(value);
             if (!detail.isEmpty()) {
-                add(user, action, object, Outcome.DONE, detail.toString());
+                add(user, action, object, Outcome.DONE, detail);
             }
         });
     }
 
-    void add(String user, String action, String object, Outcome outcome, String detail) {
+    /** The message about an invalid field may quote its value, which can be a header value or a secret. */
+    private static String describe(Throwable failure) {
+        return failure instanceof BrokerException refusal && refusal.reason() == Reason.INVALID_FIELD
+                ? "invalid " + refusal.metadata().getOrDefault("field", "request")
+                : failure.getMessage();
+    }
+
+    void add(String user, String action, String object, Outcome outcome, Detail detail) {
         audit.add(new Event(
                 clock.instant(),
                 user,
                 address,
                 action,
-                shortened(object),
+                Detail.shortened(object, OBJECT_CHARS_MAX),
                 outcome,
-                Detail.shortened(detail, DETAIL_CHARS_MAX)));
-    }
-
-    static String shortened(String text) {
-        return Detail.shortened(text, OBJECT_CHARS_MAX);
+                Detail.shortened(detail.toString(), DETAIL_CHARS_MAX)));
     }
 }

@@ -48,8 +48,16 @@ public final class ClientsSession {
                             id,
                             client.user().isEmpty() ? "" : client.user() + "@",
                             client.info().address());
-            return session.trail()
-                    .change(authorizer.caller().name(), "close", object, () -> clients.disconnect(client.info()));
+            return session.audited(
+                    "close",
+                    object,
+                    Detail.of(
+                            "topics",
+                            client.flows().stream()
+                                    .map(FlowDescription::topic)
+                                    .distinct()
+                                    .toList()),
+                    () -> clients.disconnect(client.info()));
         });
     }
 }

@@ -174,7 +174,7 @@ public final class ConnectionSession {
                 requireConsumer(topic, group);
             }
             // An existing group keeps its settings, so there is no change to check.
-            return session.groupAccess().whenAlterable(group, settings, List.of(topic), () -> {}, creation);
+            return session.groupAccess().whenAlterable(group, settings, List.of(topic), alteration -> {}, creation);
         }
 
         @Override

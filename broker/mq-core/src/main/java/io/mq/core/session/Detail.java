@@ -1,5 +1,7 @@
 package io.mq.core.session;
 
+import io.mq.core.config.DurationText;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +22,7 @@ final class Detail {
 
     private static final int VALUE_CHARS_MAX = 300;
     private static final int ITEMS_MAX = 10;
+    private static final Duration MILLIS_MAX = Duration.ofMillis(Long.MAX_VALUE);
     private static final String NONE = "none";
 
     private final String text;
@@ -36,6 +39,13 @@ final class Detail {
     /** Returns "name: value". Null, and an empty text, optional or collection, read "none". */
     static Detail of(String name, Object value) {
         return new Detail(name + ": " + text(value));
+    }
+
+    /** Returns "name: value" for each entry. */
+    static Detail of(Map<String, ?> values) {
+        return values.entrySet().stream()
+                .map(entry -> of(entry.getKey(), entry.getValue()))
+                .reduce(EMPTY, Detail::and);
     }
 
     /** Returns "name: old → new", or {@link #EMPTY} if the values are equal. */
@@ -75,6 +85,9 @@ final class Detail {
     private static String text(Object value) {
         if (value instanceof Optional<?> optional) {
             return text(optional.orElse(null));
+        }
+        if (value instanceof Duration span && span.abs().compareTo(MILLIS_MAX) <= 0) {
+            return DurationText.format(span);
         }
         if (value instanceof Collection<?> items && !items.isEmpty()) {
             return items.stream().limit(ITEMS_MAX).map(Detail::text).collect(Collectors.joining(", "))

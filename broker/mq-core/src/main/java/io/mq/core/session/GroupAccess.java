@@ -8,6 +8,7 @@ import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.TopicScope;
 import io.mq.core.broker.AccessEntries;
 import io.mq.core.broker.Broker;
+import io.mq.core.broker.group.GroupAlteration;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -101,13 +103,16 @@ final class GroupAccess {
         });
     }
 
-    /** Throws if a rule denies the caller {@code alter} on the group. */
-    void requireAlterNotDenied(String group) {
-        if (authorizer.isDenied(Operation.ALTER, Kind.GROUP, group)) {
+    /** Throws if a rule denies the caller {@code alter} on the group, or if the change needs {@code seek}. */
+    void requirePermitted(String group, GroupAlteration alteration) {
+        if (alteration.changesSettings() && authorizer.isDenied(Operation.ALTER, Kind.GROUP, group)) {
             throw refused(
                     Operation.ALTER,
                     group,
                     "alter group '%s', so the request must omit its settings or repeat their current values");
+        }
+        if (alteration.skipsMessages()) {
+            authorizer.require(Operation.SEEK, Kind.GROUP, group, "give an existing group a new filter");
         }
     }
 
@@ -121,7 +126,7 @@ final class GroupAccess {
             String group,
             GroupSettings.Change change,
             List<String> addedTopics,
-            Runnable changeCheck,
+            Consumer<GroupAlteration> changeCheck,
             Supplier<CompletableFuture<T>> alteration) {
         requireNotPrivate(group, addedTopics);
         Supplier<CompletableFuture<T>> withinScope = () -> {
@@ -205,6 +210,11 @@ final class GroupAccess {
 
     private Optional<GroupDescription> find(String group) {
         broker.groups().requireValidName(group);
+        return findStored(group);
+    }
+
+    /** Also finds a group whose name exceeds a limit that was lowered later. */
+    Optional<GroupDescription> findStored(String group) {
         try {
             return Optional.of(broker.groups().describe(group));
         } catch (BrokerException e) {

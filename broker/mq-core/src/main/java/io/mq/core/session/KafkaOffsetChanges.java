@@ -16,16 +16,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 
 /**
  * Stores the offsets of one Kafka request, and authorizes and audits those that move the group backward. The results
  * are those of {@link KafkaGroups#setOffsets}.
  */
 record KafkaOffsetChanges(Session session, KafkaGroups groups, CoordinatorEpoch coordinator, String group) {
-
-    private static final int PARTITIONS_NAMED_MAX = 5;
 
     CompletableFuture<Map<PartitionId, Throwable>> commit(Collection<Offset> offsets, boolean isMember) {
         List<Offset> backward = offsets.stream().filter(this::rewinds).toList();
@@ -115,11 +113,7 @@ record KafkaOffsetChanges(Session session, KafkaGroups groups, CoordinatorEpoch 
     private CompletableFuture<Map<PartitionId, Throwable>> audited(
             AuditTrail trail, Collection<Offset> offsets, List<Offset> moved) {
         String user = session.authorizer().caller().name();
-        String detail =
-                moved.stream().limit(PARTITIONS_NAMED_MAX).map(this::describe).collect(Collectors.joining(", "))
-                        + (moved.size() > PARTITIONS_NAMED_MAX
-                                ? " and %d more".formatted(moved.size() - PARTITIONS_NAMED_MAX)
-                                : "");
+        Detail detail = Detail.of("offsets", moved.stream().map(this::describe).toList());
         return groups.setOffsets(coordinator, group, offsets, true).thenApply(failures -> {
             boolean hasFailed = moved.stream().map(Offset::partition).anyMatch(failures::containsKey);
             trail.add(
@@ -127,20 +121,19 @@ record KafkaOffsetChanges(Session session, KafkaGroups groups, CoordinatorEpoch 
                     Operation.SEEK.toString(),
                     Resource.group(group).toString(),
                     hasFailed ? Outcome.FAILED : Outcome.DONE,
-                    AuditTrail.shortened(detail));
+                    detail);
             return failures;
         });
     }
 
-    private String describe(Offset wanted) {
+    private Detail describe(Offset wanted) {
         PartitionId partition = wanted.partition();
-        return "%s-%d from %s to %s"
-                .formatted(
-                        groups.topic(partition.topicId()).map(Topic::name).orElse("?"),
-                        partition.partition(),
-                        groups.offset(group, partition)
-                                .map(present -> Long.toString(present.offset()))
-                                .orElse("none"),
-                        wanted.offset() == Offset.DELETED ? "none" : Long.toString(wanted.offset()));
+        return Details.ofOffset(
+                groups.topic(partition.topicId()).map(Topic::name).orElse("?"),
+                partition.partition(),
+                groups.offset(group, partition)
+                        .map(present -> OptionalLong.of(present.offset()))
+                        .orElse(OptionalLong.empty()),
+                wanted.offset() == Offset.DELETED ? OptionalLong.empty() : OptionalLong.of(wanted.offset()));
     }
 }

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -264,7 +265,9 @@ public final class PlanSession {
                 FailureChoice.toDiscard(topic, group),
                 new Confirmation(request.isDryRun(), plan),
                 () -> triage.select(request),
-                matches -> triage.discard(request, matches));
+                matches -> triage.discard(request, matches),
+                Details.ofDiscard(topic, request),
+                count -> count);
     }
 
     public CompletableFuture<Planned<RedriveSelection.Result>> redrive(
@@ -274,7 +277,9 @@ public final class PlanSession {
                 FailureChoice.toRedrive(topic, group),
                 new Confirmation(selection.isDryRun(), plan),
                 () -> triage.select(selection),
-                matches -> triage.redrive(selection, matches));
+                matches -> triage.redrive(selection, matches),
+                Details.ofRedrive(topic, selection),
+                RedriveSelection.Result::matched);
     }
 
     /** @param action only counts the messages in a dry run */
@@ -282,7 +287,9 @@ public final class PlanSession {
             FailureChoice choice,
             Confirmation confirmation,
             Supplier<CompletableFuture<List<Match>>> select,
-            Function<List<Match>, CompletableFuture<T>> action) {
+            Function<List<Match>, CompletableFuture<T>> action,
+            Detail request,
+            ToIntFunction<T> count) {
         if (confirmation.isDryRun()) {
             return select.get()
                     .thenCompose(matches ->
@@ -292,8 +299,10 @@ public final class PlanSession {
                 .audited(
                         choice.action(),
                         choice.group(),
+                        request,
                         () -> select.get()
-                                .thenCompose(matches -> action.apply(choice.confirmed(matches, confirmation))))
+                                .thenCompose(matches -> action.apply(choice.confirmed(matches, confirmation))),
+                        count)
                 .thenApply(Planned::done);
     }
 

@@ -16,12 +16,12 @@ import java.util.function.Supplier;
 public final class PurgeSession {
 
     private final Authorizer authorizer;
-    private final AuditTrail trail;
+    private final Session session;
     private final Purges purges;
 
     PurgeSession(Session session, Purges purges) {
         this.authorizer = session.authorizer();
-        this.trail = session.trail();
+        this.session = session;
         this.purges = purges;
     }
 
@@ -30,7 +30,12 @@ public final class PurgeSession {
             String topic, OptionalInt partition, StartPosition before, PurgeOptions options) {
         String action = before.equals(StartPosition.LATEST) ? "purge" : "trim";
         authorizer.require(Operation.DELETE, Kind.TOPIC, topic, action + " messages");
-        return audited(action, Resource.topic(topic), options, () -> purges.trim(topic, partition, before, options))
+        return audited(
+                        action,
+                        Resource.topic(topic),
+                        Details.ofPosition("before", partition, before),
+                        options,
+                        () -> purges.trim(topic, partition, before, options))
                 .thenApply(purged -> purged.restrictedTo(group -> authorizer.sees(Kind.GROUP, group)));
     }
 
@@ -41,14 +46,17 @@ public final class PurgeSession {
         return audited(
                 "purge",
                 Resource.group(group),
+                Detail.of("topic", topic.orElse("all")),
                 options,
                 () -> purges.purgeGroup(group, topic, name -> authorizer.sees(Kind.TOPIC, name), options));
     }
 
     private CompletableFuture<Purged> audited(
-            String action, Resource resource, PurgeOptions options, Supplier<CompletableFuture<Purged>> purge) {
-        return options.isDryRun()
-                ? purge.get()
-                : trail.change(authorizer.caller().name(), action, resource.toString(), purge);
+            String action,
+            Resource resource,
+            Detail attempted,
+            PurgeOptions options,
+            Supplier<CompletableFuture<Purged>> purge) {
+        return options.isDryRun() ? purge.get() : session.audited(action, resource, attempted, purge, Details::ofPurge);
     }
 }

@@ -8,6 +8,7 @@ import io.mq.core.backlog.BacklogProgress.Finished;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.fetch.Fetched;
+import io.mq.core.broker.group.GroupAlteration;
 import io.mq.core.broker.group.Groups;
 import io.mq.core.command.queue.RestoreQueueCommand.OffsetRange;
 import io.mq.core.error.Failures;
@@ -43,8 +44,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * The part of a {@link Session} that authorizes and runs operations on queue groups. Changing the state of a group's
@@ -72,19 +76,21 @@ public final class QueueSession {
         authorizer.requireVisible(Kind.TOPIC, topic);
     }
 
-    <T> CompletableFuture<T> audited(String action, String group, Supplier<CompletableFuture<T>> change) {
-        return session.trail()
-                .change(
-                        authorizer.caller().name(),
-                        action,
-                        Resource.group(group).toString(),
-                        change);
+    /** Audits a change of messages, unless it changes none. */
+    <T> CompletableFuture<T> audited(
+            String action,
+            String group,
+            Detail request,
+            Supplier<CompletableFuture<T>> change,
+            ToIntFunction<T> count) {
+        return session.audited(action, Resource.group(group), request, change, result -> {
+            int changed = count.applyAsInt(result);
+            return request.and("count", changed).onlyIf(changed > 0);
+        });
     }
 
-    private <T> CompletableFuture<T> move(
-            String action, String topic, String group, Function<QueueOperations, CompletableFuture<T>> change) {
-        requireSeekPermission(topic, group);
-        return audited(action, group, () -> change.apply(broker.queues().operations()));
+    private QueueOperations operations() {
+        return broker.queues().operations();
     }
 
     /**
@@ -98,11 +104,12 @@ public final class QueueSession {
     /**
      * Changes the settings of a log group or a queue group, and adds topics to it. Adding a topic normally needs
      * {@code consume} on that topic. As an exception, a caller with {@code seek} on the group may add any visible
-     * topic, provided that the request sets no filter.
+     * topic, provided that the request sets no filter. Giving an existing group a new filter needs {@code seek}.
      */
     public CompletableFuture<GroupSettings> alterGroup(String group, GroupSettings.Change change, List<String> topics) {
         requireMayAlter(group, change, topics);
-        return alterGroup(group, change, topics, () -> session.groupAccess().requireAlterNotDenied(group));
+        return alterGroup(
+                group, change, topics, alteration -> session.groupAccess().requirePermitted(group, alteration));
     }
 
     /** Like {@link #alterGroup}, but never changes an existing group. Concurrent calls with equal settings all succeed. */
@@ -111,8 +118,10 @@ public final class QueueSession {
         requireMayAlter(group, change, topics);
         return broker.groups()
                 .requireMissing(group)
-                .thenCompose(missing -> alterGroup(group, change, topics, () -> {
-                    throw Groups.alreadyExists(group);
+                .thenCompose(missing -> alterGroup(group, change, topics, alteration -> {
+                    if (alteration.changesSettings()) {
+                        throw Groups.alreadyExists(group);
+                    }
                 }));
     }
 
@@ -126,7 +135,7 @@ public final class QueueSession {
                     access.requireAlterable(group, change, topics);
                     return broker.groups()
                             .configurer()
-                            .validate(group, change, topics, () -> access.requireAlterNotDenied(group));
+                            .validate(group, change, topics, alteration -> access.requirePermitted(group, alteration));
                 });
     }
 
@@ -145,17 +154,22 @@ public final class QueueSession {
     }
 
     private CompletableFuture<GroupSettings> alterGroup(
-            String group, GroupSettings.Change change, List<String> topics, Runnable changeCheck) {
+            String group, GroupSettings.Change change, List<String> topics, Consumer<GroupAlteration> changeCheck) {
+        AtomicReference<GroupAlteration> applied = new AtomicReference<>();
         return session.groupAccess()
                 .whenAlterable(
                         group,
                         change,
                         topics,
                         changeCheck,
-                        () -> audited(
+                        () -> session.audited(
                                 "alter",
-                                group,
-                                () -> broker.groups().configurer().alter(group, change, topics, changeCheck)));
+                                Resource.group(group),
+                                Details.ofRequest(change, topics),
+                                () -> broker.groups()
+                                        .configurer()
+                                        .alter(group, change, topics, changeCheck.andThen(applied::set)),
+                                settings -> Details.ofChange(applied.get())));
     }
 
     /** Like {@link #alterGroup}, but creates a group only if the request declares it by stating its kind or a topic. */
@@ -174,17 +188,32 @@ public final class QueueSession {
 
     /** Pausing needs the permissions of a seek in all of the group's topics, because messages may expire meanwhile. */
     public CompletableFuture<GroupPause> pauseGroup(String group, Optional<Duration> duration) {
-        return control("pause", group, () -> broker.groups().configurer().pause(group, duration));
+        return control(
+                "pause",
+                group,
+                () -> broker.groups().configurer().pause(group, duration),
+                pause -> Detail.of(pause.describe()));
     }
 
     public CompletableFuture<Void> resumeGroup(String group) {
-        return control("resume", group, () -> broker.groups().configurer().resume(group));
+        return control(
+                        "resume",
+                        group,
+                        () -> broker.groups().configurer().resume(group),
+                        ended -> ended.map(pause -> Detail.of("paused since", pause.since()))
+                                .orElse(Detail.EMPTY))
+                .thenAccept(ended -> {});
     }
 
-    private <T> CompletableFuture<T> control(String action, String group, Supplier<CompletableFuture<T>> change) {
+    private <T> CompletableFuture<T> control(
+            String action, String group, Supplier<CompletableFuture<T>> change, Function<T, Detail> done) {
         authorizer.require(Operation.SEEK, Kind.GROUP, group);
         return session.groupAccess()
-                .whenTopicsVisible(Operation.SEEK, action, group, () -> audited(action, group, change));
+                .whenTopicsVisible(
+                        Operation.SEEK,
+                        action,
+                        group,
+                        () -> session.audited(action, Resource.group(group), Detail.EMPTY, change, done));
     }
 
     /**
@@ -236,8 +265,7 @@ public final class QueueSession {
     public CompletableFuture<Explanation> explain(String topic, String group, MessagePlace message) {
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         authorizer.requireVisible(Kind.GROUP, group);
-        return broker.queues()
-                .operations()
+        return operations()
                 .explain(
                         topic,
                         group,
@@ -249,8 +277,7 @@ public final class QueueSession {
     public CompletableFuture<Explanation> explain(String topic, String group, String id) {
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         authorizer.requireVisible(Kind.GROUP, group);
-        return broker.queues()
-                .operations()
+        return operations()
                 .identify(topic, id)
                 .thenCompose(message -> message.explain(
                         group, () -> broker.groups().describe(group).members()));
@@ -264,10 +291,18 @@ public final class QueueSession {
         if (!ScheduleId.isValid(id) || !authorizer.allows(Operation.PUBLISH, Kind.TOPIC, topic)) {
             requireSeekPermission(topic, group);
         }
-        return broker.queues().operations().identify(topic, id).thenCompose(message -> switch (message.stage()) {
+        return operations().identify(topic, id).thenCompose(message -> switch (message.stage()) {
             case SCHEDULED -> cancelScheduled(topic, group, id);
             case CANCELLED -> CompletableFuture.completedFuture(Cancellation.ALREADY_CANCELLED);
-            case APPENDED -> move("skip", topic, group, queue -> message.cancel(group));
+            case APPENDED -> {
+                requireSeekPermission(topic, group);
+                yield audited(
+                        "skip",
+                        group,
+                        Detail.of("topic", topic).and("message id", id),
+                        () -> message.cancel(group),
+                        Cancellation::changed);
+            }
         });
     }
 
@@ -284,7 +319,7 @@ public final class QueueSession {
     public CompletableFuture<Listing> list(String topic, String group, Listing.Request request) {
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         authorizer.requireVisible(Kind.GROUP, group);
-        return session.read(topic, () -> broker.queues().operations().list(topic, group, request))
+        return session.read(topic, () -> operations().list(topic, group, request))
                 .thenApply(listing -> {
                     listing.messages()
                             .forEach(listed -> session.consumed(
@@ -298,7 +333,7 @@ public final class QueueSession {
      * result is not specific to a group, so only {@code consume} on the topic is needed.
      */
     public CompletableFuture<Fetched> fetchKept(String topic, int partition, long fromOffset) {
-        return session.read(topic, () -> broker.queues().operations().kept(topic, partition, fromOffset))
+        return session.read(topic, () -> operations().kept(topic, partition, fromOffset))
                 .thenApply(page -> {
                     page.messages()
                             .forEach(kept -> session.consumed(1, kept.record().sizeInBytes()));
@@ -310,7 +345,7 @@ public final class QueueSession {
     public CompletableFuture<Finished> finished(String topic, String group, int partition, long fromOffset) {
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         authorizer.requireVisible(Kind.GROUP, group);
-        return broker.queues().operations().progress(topic, group).finished(partition, fromOffset);
+        return operations().progress(topic, group).finished(partition, fromOffset);
     }
 
     /** Failed messages need {@code consume} on the topic, because a dead one is copied to the dead-letter topic. */
@@ -319,28 +354,51 @@ public final class QueueSession {
         if (!failed.isEmpty()) {
             authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         }
-        return move(
+        requireSeekPermission(topic, group);
+        Detail request = Detail.of("topic", topic)
+                .and("partition", partition)
+                .and("failed messages", failed.size())
+                .and(
+                        "finished offsets",
+                        finished.stream()
+                                .map(range -> range.start() + " to " + (range.end() - 1))
+                                .toList());
+        return audited(
                 "restore-progress",
-                topic,
                 group,
-                queue -> queue.progress(topic, group).restore(partition, failed, finished));
+                request,
+                () -> operations().progress(topic, group).restore(partition, failed, finished),
+                count -> count);
     }
 
     public CompletableFuture<Integer> free(String topic, String group, List<MessagePlace> messages) {
-        return move("free", topic, group, queue -> queue.free(topic, group, messages));
+        requireSeekPermission(topic, group);
+        return audited(
+                "free",
+                group,
+                Details.ofMessages(topic, messages),
+                () -> operations().free(topic, group, messages),
+                count -> count);
     }
 
     public CompletableFuture<Integer> skip(String topic, String group, List<MessagePlace> messages) {
-        return move("skip", topic, group, queue -> queue.skip(topic, group, messages));
+        requireSeekPermission(topic, group);
+        return audited(
+                "skip",
+                group,
+                Details.ofMessages(topic, messages),
+                () -> operations().skip(topic, group, messages),
+                count -> count);
     }
 
     /** @see QueueOperations#skip(String, String, List, Optional, boolean) */
     CompletableFuture<Integer> skip(
             String topic, String group, List<MessagePlace> messages, Optional<Integer> expected, boolean isDryRun) {
         requireSeekPermission(topic, group);
-        Supplier<CompletableFuture<Integer>> skip =
-                () -> broker.queues().operations().skip(topic, group, messages, expected, isDryRun);
-        return isDryRun ? skip.get() : audited("skip", group, skip);
+        Supplier<CompletableFuture<Integer>> skip = () -> operations().skip(topic, group, messages, expected, isDryRun);
+        return isDryRun
+                ? skip.get()
+                : audited("skip", group, Details.ofMessages(topic, messages), skip, count -> count);
     }
 
     /** Editing needs publish permission, because consumers see the edited message as topic content. */
@@ -353,36 +411,60 @@ public final class QueueSession {
             Set<String> removedHeaders) {
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         authorizer.require(Operation.PUBLISH, Kind.TOPIC, topic);
-        return move("edit", topic, group, queue -> queue.edit(topic, group, message, payload, headers, removedHeaders));
+        requireSeekPermission(topic, group);
+        return session.audited(
+                "edit",
+                Resource.group(group),
+                Details.ofEdit(topic, message, payload, headers, removedHeaders),
+                () -> operations().edit(topic, group, message, payload, headers, removedHeaders));
     }
 
     public CompletableFuture<RedriveProgress> redrive(String topic, String group, RedriveRequest request) {
         if (request.action() != RedriveRequest.Action.SHOW) {
-            return move("redrive", topic, group, queue -> queue.redrive(topic, group, request));
+            requireSeekPermission(topic, group);
+            Detail detail = Details.ofRedrive(topic, request);
+            return session.audited(
+                    "redrive",
+                    Resource.group(group),
+                    detail,
+                    () -> operations().redrive(topic, group, request),
+                    job -> detail.and("redriven", job.redriven()).and("remaining", job.remaining()));
         }
         authorizer.requireVisible(Kind.GROUP, group);
         authorizer.requireVisible(Kind.TOPIC, topic);
-        return broker.queues().operations().redrive(topic, group, request);
+        return operations().redrive(topic, group, request);
     }
 
     public CompletableFuture<RedriveSelection.Result> redrive(String topic, String group, RedriveSelection selection) {
         Triage triage = triage(topic, group, selection.filter());
         return selection.isDryRun()
                 ? triage.redrive(selection)
-                : audited("redrive", group, () -> triage.redrive(selection));
+                : audited(
+                        "redrive",
+                        group,
+                        Details.ofRedrive(topic, selection),
+                        () -> triage.redrive(selection),
+                        RedriveSelection.Result::matched);
     }
 
     public CompletableFuture<FailureTally> tally(
             String topic, String group, DeliveryState state, FailureFilter filter) {
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         authorizer.requireVisible(Kind.GROUP, group);
-        return broker.queues().operations().triage(topic, group).tally(state, filter);
+        return operations().triage(topic, group).tally(state, filter);
     }
 
     /** Authorizes and calls {@link Triage#discard}. */
     public CompletableFuture<Integer> discard(String topic, String group, DiscardRequest request) {
         Triage triage = triage(topic, group, request.filter());
-        return request.isDryRun() ? triage.discard(request) : audited("discard", group, () -> triage.discard(request));
+        return request.isDryRun()
+                ? triage.discard(request)
+                : audited(
+                        "discard",
+                        group,
+                        Details.ofDiscard(topic, request),
+                        () -> triage.discard(request),
+                        count -> count);
     }
 
     /**
@@ -394,6 +476,6 @@ public final class QueueSession {
             authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         }
         requireSeekPermission(topic, group);
-        return broker.queues().operations().triage(topic, group);
+        return operations().triage(topic, group);
     }
 }

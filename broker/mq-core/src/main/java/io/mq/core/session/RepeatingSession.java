@@ -15,6 +15,7 @@ import io.mq.core.message.Names;
 import io.mq.core.message.ScheduleOwner;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** The part of a {@link Session} that manages repeating schedules. */
@@ -44,7 +45,8 @@ public final class RepeatingSession {
                 "declare",
                 request.topic(),
                 request.name(),
-                () -> schedules.declare(request, ScheduleOwners.of(authorizer, policy), mustBeNew));
+                () -> schedules.declare(request, ScheduleOwners.of(authorizer, policy), mustBeNew),
+                Details::ofChange);
     }
 
     /** The result has the message if the caller may consume the topic, or is the owner and may publish to it. */
@@ -66,21 +68,38 @@ public final class RepeatingSession {
     }
 
     public CompletableFuture<ScheduleDescription> pause(String topic, String name) {
-        return change("pause", topic, name, () -> schedules.setPaused(topic, name, true));
+        return change(
+                "pause", topic, name, () -> schedules.setPaused(topic, name, true), RepeatingSession::describePause);
     }
 
     public CompletableFuture<ScheduleDescription> resume(String topic, String name) {
-        return change("resume", topic, name, () -> schedules.setPaused(topic, name, false));
+        return change(
+                "resume", topic, name, () -> schedules.setPaused(topic, name, false), RepeatingSession::describePause);
+    }
+
+    private static Detail describePause(Optional<ScheduleDescription> before, ScheduleDescription after) {
+        return Detail.changed("paused", before.map(ScheduleDescription::isPaused), Optional.of(after.isPaused()));
     }
 
     /** Publishes the schedule's message as the caller, even if the schedule is paused. Not idempotent. */
     public CompletableFuture<Published> runNow(String topic, String name) {
         requirePublish("run", topic);
-        return change("run", topic, name, () -> schedules.manualRun(topic, name).thenCompose(session::publish));
+        return change(
+                "run",
+                topic,
+                name,
+                () -> schedules.manualRun(topic, name).thenCompose(session::publish),
+                (before, published) ->
+                        Detail.of("message", published.partition().partition() + ":" + published.offset()));
     }
 
     public CompletableFuture<Void> delete(String topic, String name) {
-        return change("delete", topic, name, () -> schedules.delete(topic, name));
+        return change(
+                "delete",
+                topic,
+                name,
+                () -> schedules.delete(topic, name),
+                (before, deleted) -> before.map(Details::ofSchedule).orElse(Detail.of("deleted")));
     }
 
     private void requirePublish(String verb, String topic) {
@@ -89,9 +108,13 @@ public final class RepeatingSession {
 
     /** Allows a change with {@code alter} on the topic, or with {@code publish} unless another user owns the schedule. */
     private <T> CompletableFuture<T> change(
-            String verb, String topic, String name, Supplier<CompletableFuture<T>> change) {
+            String verb,
+            String topic,
+            String name,
+            Supplier<CompletableFuture<T>> change,
+            BiFunction<Optional<ScheduleDescription>, T, Detail> done) {
         if (authorizer.allows(Operation.ALTER, Kind.TOPIC, topic)) {
-            return audited(verb, topic, name, change);
+            return audited(verb, topic, name, change, done);
         }
         requirePublish(verb, topic);
         return schedules.findOwner(topic, name).thenCompose(found -> {
@@ -99,19 +122,27 @@ public final class RepeatingSession {
             if (!owner.isEmpty() && !owner.equals(session.userName())) {
                 authorizer.require(Operation.ALTER, Kind.TOPIC, topic, verb + " a schedule that another user owns");
             }
-            return audited(verb, topic, name, change);
+            return audited(verb, topic, name, change, done);
         });
     }
 
     private <T> CompletableFuture<T> audited(
-            String verb, String topic, String name, Supplier<CompletableFuture<T>> change) {
+            String verb,
+            String topic,
+            String name,
+            Supplier<CompletableFuture<T>> change,
+            BiFunction<Optional<ScheduleDescription>, T, Detail> done) {
         // Keeps arbitrary input out of the audit log.
         Names.requireValid("name", name, Names.CHARS_MAX);
-        return session.trail()
-                .change(
-                        authorizer.caller().name(),
+        // The change itself reports a missing topic or schedule.
+        return schedules
+                .get(topic, name, owner -> false)
+                .handle((found, failure) -> Optional.ofNullable(found))
+                .thenCompose(before -> session.audited(
                         verb + "-schedule",
                         "%s (%s)".formatted(Resource.topic(topic), name),
-                        change);
+                        Detail.EMPTY,
+                        change,
+                        result -> done.apply(before, result)));
     }
 }

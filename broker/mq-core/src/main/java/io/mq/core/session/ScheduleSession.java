@@ -75,11 +75,11 @@ public final class ScheduleSession {
     }
 
     private CompletableFuture<Integer> cancelAudited(String topic, List<Place> messages) {
-        return session.trail()
-                .change(
-                        authorizer.caller().name(),
-                        "cancel-scheduled",
-                        "%s (%d matching)".formatted(Resource.topic(topic), messages.size()),
-                        () -> broker.publisher().cancelAll(topic, messages));
+        return session.audited(
+                "cancel-scheduled",
+                "%s (%d matching)".formatted(Resource.topic(topic), messages.size()),
+                Detail.EMPTY,
+                () -> broker.publisher().cancelAll(topic, messages),
+                count -> Detail.of("count", count).onlyIf(count > 0));
     }
 }

@@ -55,7 +55,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -165,14 +167,19 @@ public final class Session {
         return whileAllowed(() -> authorizer.require(Operation.CONSUME, Kind.TOPIC, topic), attributed, unread -> {});
     }
 
-    private <T> CompletableFuture<T> change(
-            Operation operation, Resource resource, Supplier<CompletableFuture<T>> change) {
-        return trail.change(authorizer.caller().name(), operation.toString(), resource.toString(), change);
+    /** Runs a change as this caller; see {@link AuditTrail#change}. */
+    <T> CompletableFuture<T> audited(
+            String action,
+            Object object,
+            Detail attempted,
+            Supplier<CompletableFuture<T>> change,
+            Function<? super T, Detail> done) {
+        return trail.change(authorizer.caller().name(), action, object.toString(), attempted, change, done);
     }
 
-    private <T> CompletableFuture<T> alterCluster(String action, String object, Supplier<CompletableFuture<T>> change) {
-        authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
-        return trail.change(authorizer.caller().name(), action, object, change);
+    <T> CompletableFuture<T> audited(
+            String action, Object object, Detail detail, Supplier<CompletableFuture<T>> change) {
+        return trail.change(authorizer.caller().name(), action, object.toString(), detail, change);
     }
 
     /** Returns the caller's identity and permissions. */
@@ -285,22 +292,50 @@ public final class Session {
         return sessions.mode();
     }
 
+    /** Creates a topic. To declare an existing topic as it is, the caller only needs to be allowed to describe it. */
     public CompletableFuture<Created> createTopic(String name, int partitions, TopicConfig config) {
+        if (authorizer.allows(Operation.CREATE, Kind.TOPIC, name) || !authorizer.sees(Kind.TOPIC, name)) {
+            return create(name, partitions, config);
+        }
+        return broker.topics()
+                .findDeclared(name, partitions, config)
+                .thenCompose(found -> found.map(topic -> CompletableFuture.completedFuture(new Created(topic, false)))
+                        .orElseGet(() -> create(name, partitions, config)));
+    }
+
+    private CompletableFuture<Created> create(String name, int partitions, TopicConfig config) {
         authorizer.require(Operation.CREATE, Kind.TOPIC, name);
-        return change(
-                Operation.CREATE,
+        return audited(
+                "create",
                 Resource.topic(name),
-                () -> sessions.createdTopics().create(authorizer, name, partitions, config));
+                Details.ofTopic(partitions, config),
+                () -> sessions.createdTopics().create(authorizer, name, partitions, config),
+                created -> Details.ofTopic(
+                                created.topic().partitions(), created.topic().config())
+                        .onlyIf(created.isNew()));
     }
 
     /** Changes a topic, unless that would break the order or the tombstones of its keys. */
     public CompletableFuture<Topic> alterTopic(String name, int partitions, TopicConfig change) {
-        requireMayAlter(name, change);
-        return change(
-                Operation.ALTER,
-                Resource.topic(name),
+        return alter(
+                name,
+                partitions,
+                change,
                 () -> requireKeysSafe(name, partitions, change)
                         .thenCompose(safe -> alterAndStartGroups(name, partitions, change)));
+    }
+
+    private CompletableFuture<Topic> alter(
+            String name, int partitions, TopicConfig change, Supplier<CompletableFuture<Topic>> alteration) {
+        requireMayAlter(name, change);
+        Optional<Topic> before = broker.topics().find(name);
+        return audited(
+                "alter",
+                Resource.topic(name),
+                Details.ofTopic(partitions, change),
+                alteration,
+                after -> before.map(topic -> Details.ofChange(topic, partitions, change))
+                        .orElseGet(() -> Details.ofTopic(after.partitions(), after.config())));
     }
 
     private CompletableFuture<Topic> alterAndStartGroups(String name, int partitions, TopicConfig change) {
@@ -318,9 +353,7 @@ public final class Session {
 
     /** Changes a topic as Kafka does, whatever that does to its keys. */
     public CompletableFuture<Topic> alterTopicForKafka(String name, int partitions, TopicConfig change) {
-        requireMayAlter(name, change);
-        return change(
-                Operation.ALTER, Resource.topic(name), () -> broker.topics().alter(name, partitions, change));
+        return alter(name, partitions, change, () -> broker.topics().alter(name, partitions, change));
     }
 
     /** Checks that the caller may make a change to a topic. Enabling compaction removes messages, so it needs more. */
@@ -337,8 +370,19 @@ public final class Session {
 
     public CompletableFuture<Topic> deleteTopic(String name) {
         authorizer.require(Operation.DELETE, Kind.TOPIC, name);
-        return change(
-                Operation.DELETE, Resource.topic(name), () -> broker.topics().delete(name));
+        return audited(
+                "delete",
+                Resource.topic(name),
+                contentOf(name),
+                () -> broker.topics().delete(name));
+    }
+
+    private Detail contentOf(String topic) {
+        return broker.topics()
+                .find(topic)
+                .map(broker.topics()::describe)
+                .map(Details::ofTopic)
+                .orElse(Detail.of("content", "unknown"));
     }
 
     /**
@@ -347,15 +391,18 @@ public final class Session {
      */
     public CompletableFuture<Shredded> shredTopic(String name) {
         requireMayShred(name);
-        return alterCluster(
+        Detail content = contentOf(name);
+        return audited(
                 "shred",
-                Resource.topic(name).toString(),
-                () -> broker.shredder().shred(name));
+                Resource.topic(name),
+                content,
+                () -> broker.shredder().shred(name),
+                shredded -> content.and("new master key", shredded.masterKey()));
     }
 
     void requireMayShred(String name) {
         authorizer.require(Operation.DELETE, Kind.TOPIC, name);
-        authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+        requireOperator();
     }
 
     /** Returns the topics that are visible to the caller, sorted by name. */
@@ -391,11 +438,7 @@ public final class Session {
         Supplier<CompletableFuture<List<LogGap>>> accept = () -> broker.gaps().accept(topic, isDryRun);
         return isDryRun
                 ? accept.get()
-                : trail.change(
-                        authorizer.caller().name(),
-                        "accept-gaps",
-                        Resource.topic(topic).toString(),
-                        accept);
+                : audited("accept-gaps", Resource.topic(topic), Detail.EMPTY, accept, Details::ofGaps);
     }
 
     public TopicCounters topicCounters(Topic topic) {
@@ -661,12 +704,17 @@ public final class Session {
         authorizer.require(Operation.SEEK, Kind.GROUP, request.group());
         authorizer.requireVisible(Kind.TOPIC, request.topic());
         groupAccess().requireFilterCovers(request.group(), request.topic());
-        return request.isDryRun()
-                ? broker.groups().seek(request)
-                : change(
-                        Operation.SEEK,
-                        Resource.group(request.group()),
-                        () -> broker.groups().seek(request));
+        if (request.isDryRun()) {
+            return broker.groups().seek(request);
+        }
+        Detail target =
+                Detail.of("topic", request.topic()).and(Details.ofPosition("to", request.partition(), request.to()));
+        return audited(
+                "seek",
+                Resource.group(request.group()),
+                target,
+                () -> broker.groups().seek(request),
+                partitions -> target.and(Details.ofSeek(request.topic(), partitions)));
     }
 
     /** Like {@link #seek}, but also returns the description of the topic. */
@@ -724,17 +772,25 @@ public final class Session {
                                 && authorizer.allows(Operation.DELETE, Kind.GROUP, group),
                         topic -> authorizer.sees(Kind.TOPIC, topic))
                 .thenCompose(groups -> broker.idleGroups().prune(request.withGroups(groups)));
+        Detail criteria = Detail.of("idle for", idle).and(Detail.of("forced").onlyIf(isForced));
         return isDryRun
                 ? prune.get()
-                : trail.change(
-                        authorizer.caller().name(),
+                : audited(
                         "prune",
-                        Resource.group(prefix + "*").toString(),
-                        prune);
+                        Resource.group(prefix + "*"),
+                        criteria,
+                        prune,
+                        groups -> Details.ofPruning(criteria, groups));
     }
 
     <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {
-        return whenGroupDeletable(group, () -> change(Operation.DELETE, Resource.group(group), deletion));
+        return whenGroupDeletable(
+                group,
+                () -> audited(
+                        "delete",
+                        Resource.group(group),
+                        groupAccess().findStored(group).map(Details::ofGroup).orElse(Detail.of("topics", List.of())),
+                        deletion));
     }
 
     <T> CompletableFuture<T> whenGroupDeletable(String group, Supplier<CompletableFuture<T>> action) {
@@ -759,36 +815,87 @@ public final class Session {
         return broker.cluster().describe();
     }
 
+    private void requireOperator() {
+        authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+    }
+
     public CompletableFuture<ClusterDescription> drainNode(String nodeId) {
-        return alterCluster("drain", "node " + nodeId, () -> broker.cluster().drain(nodeId));
+        requireOperator();
+        return audited(
+                "drain",
+                "node " + nodeId,
+                Detail.of("draining", true),
+                () -> broker.cluster().drain(nodeId));
     }
 
     public CompletableFuture<ClusterDescription> resumeNode(String nodeId) {
-        return alterCluster("resume", "node " + nodeId, () -> broker.cluster().resume(nodeId));
+        requireOperator();
+        return audited(
+                "resume",
+                "node " + nodeId,
+                Detail.of("draining", false),
+                () -> broker.cluster().resume(nodeId));
     }
 
     public CompletableFuture<ClusterDescription> removeNode(String nodeId) {
-        return alterCluster("remove", "node " + nodeId, () -> broker.cluster().remove(nodeId));
+        requireOperator();
+        return audited(
+                "remove",
+                "node " + nodeId,
+                Detail.EMPTY,
+                () -> broker.cluster().remove(nodeId),
+                after -> Detail.of(
+                        "remaining nodes",
+                        after.nodes().stream()
+                                .map(ClusterDescription.Node::nodeId)
+                                .filter(other -> !other.equals(nodeId))
+                                .toList()));
     }
 
     public CompletableFuture<ClusterDescription> transferLeader(String shard, String nodeId) {
-        return alterCluster(
+        return changeCluster(
                 "transfer",
                 "shard " + shard + " to " + nodeId,
-                () -> broker.cluster().transfer(shard, nodeId));
+                () -> broker.cluster().transfer(shard, nodeId),
+                (before, after) -> Detail.changed("leader", leaderOf(shard, before), Optional.of(nodeId)));
+    }
+
+    private static Optional<String> leaderOf(String shard, ClusterDescription cluster) {
+        return cluster.shards().stream()
+                .filter(each -> each.name().equals(shard))
+                .findAny()
+                .flatMap(ClusterDescription.Shard::leader);
+    }
+
+    public CompletableFuture<ClusterDescription> finishUpgrade() {
+        return changeCluster(
+                "upgrade",
+                "",
+                () -> broker.cluster().upgrade(),
+                (before, after) -> Detail.changed("feature level", before.featureLevel(), after.featureLevelKnown()));
+    }
+
+    private CompletableFuture<ClusterDescription> changeCluster(
+            String action,
+            String object,
+            Supplier<CompletableFuture<ClusterDescription>> change,
+            BiFunction<ClusterDescription, ClusterDescription, Detail> done) {
+        requireOperator();
+        return broker.cluster()
+                .describe()
+                .thenCompose(
+                        before -> audited(action, object, Detail.EMPTY, change, after -> done.apply(before, after)));
     }
 
     /** Lets retention delete messages again after a restore or recovery. */
     public CompletableFuture<ClusterDescription> resumeRetention() {
-        return alterCluster(
-                "resume-retention",
-                "",
-                () -> broker.retentionHold()
-                        .end()
-                        .thenCompose(done -> broker.cluster().describe()));
-    }
-
-    public CompletableFuture<ClusterDescription> finishUpgrade() {
-        return alterCluster("upgrade", "", () -> broker.cluster().upgrade());
+        requireOperator();
+        return audited(
+                        "resume-retention",
+                        "",
+                        Detail.EMPTY,
+                        () -> broker.retentionHold().end(),
+                        wasHeld -> Detail.changed("on hold", wasHeld, false))
+                .thenCompose(done -> broker.cluster().describe());
     }
 }

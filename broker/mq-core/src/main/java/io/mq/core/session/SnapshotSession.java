@@ -27,18 +27,21 @@ public final class SnapshotSession {
     }
 
     public SnapshotJob create(boolean isFull) {
-        return start("create", isFull ? "full snapshot" : "snapshot", () -> snapshots.create(isFull));
+        return start(
+                "create",
+                isFull ? "full snapshot" : "snapshot",
+                Detail.of("full", isFull),
+                () -> snapshots.create(isFull));
     }
 
     public SnapshotJob verify(Optional<SnapshotId> id, boolean isDeep) {
         String object = id.map(named -> "snapshot " + named).orElse("newest snapshot");
-        return start("verify", object, () -> snapshots.verify(id, isDeep));
+        return start("verify", object, Detail.of("deep", isDeep), () -> snapshots.verify(id, isDeep));
     }
 
     public SnapshotJob prune(OptionalInt keep) {
-        String object =
-                "snapshots, keeping " + keep.orElse(snapshots.status().config().keep());
-        return start("prune", object, () -> snapshots.prune(keep));
+        int kept = keep.orElse(snapshots.status().config().keep());
+        return start("prune", "snapshots, keeping " + kept, Detail.of("keep", kept), () -> snapshots.prune(keep));
     }
 
     public SnapshotJob job(String id) {
@@ -57,11 +60,14 @@ public final class SnapshotSession {
     }
 
     /** The audit log records whether the job was accepted, not how it ended. */
-    private SnapshotJob start(String action, String object, Supplier<SnapshotJob> submit) {
+    private SnapshotJob start(String action, String object, Detail request, Supplier<SnapshotJob> submit) {
         requireAdministrator();
-        String user = session.authorizer().caller().name();
-        return session.trail()
-                .change(user, action, object, () -> CompletableFuture.completedFuture(submit.get()))
+        return session.audited(
+                        action,
+                        object,
+                        request,
+                        () -> CompletableFuture.completedFuture(submit.get()),
+                        job -> request.and("job", job.id()))
                 .join();
     }
 

@@ -14,9 +14,10 @@ import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * One caller's access to {@link TransactionOperations}. Each part of a transaction needs the permissions that it needs
@@ -82,7 +83,8 @@ public final class TransactionSession {
             }
             requireOperator();
             // The audit log records that the decision was accepted, not how it ended.
-            var unused = audited(action, xid, () -> CompletableFuture.completedFuture(null));
+            var unused = session.audited(
+                    action, "transaction " + xid, describe(scope), () -> CompletableFuture.completedFuture(null));
         });
     }
 
@@ -120,24 +122,31 @@ public final class TransactionSession {
     /** Decides in place of the transaction manager. The outcome is reported as heuristic until it is forgotten. */
     public CompletableFuture<TransactionState> force(String xid, boolean isCommit) {
         requireOperator();
-        return audited(
+        AtomicReference<Detail> content = new AtomicReference<>(Detail.EMPTY);
+        return session.audited(
                 isCommit ? "force-commit" : "force-rollback",
-                xid,
-                () -> transactions.prepared().decide(xid, isCommit, true, scope -> {}));
+                "transaction " + xid,
+                Detail.EMPTY,
+                () -> transactions.prepared().decide(xid, isCommit, true, scope -> content.set(describe(scope))),
+                state -> content.get().and("state", state.name().toLowerCase(Locale.ROOT)));
     }
 
     public CompletableFuture<Void> forget(String xid) {
         PreparedTransactions.requireValid(xid);
         requireOwnerOrOperator("forget", "transaction " + xid);
         String user = user();
-        return audited(
+        AtomicReference<String> forgottenOwner = new AtomicReference<>();
+        return session.audited(
                 "forget",
-                xid,
+                "transaction " + xid,
+                Detail.EMPTY,
                 () -> transactions.prepared().forget(xid, owner -> {
                     if (!owner.equals(user)) {
                         requireOperator();
                     }
-                }));
+                    forgottenOwner.set(owner);
+                }),
+                done -> Detail.of("owner", forgottenOwner.get()));
     }
 
     /**
@@ -174,7 +183,9 @@ public final class TransactionSession {
         authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
     }
 
-    private <T> CompletableFuture<T> audited(String action, String xid, Supplier<CompletableFuture<T>> change) {
-        return session.trail().change(user(), action, "transaction " + xid, change);
+    private static Detail describe(TransactionScope scope) {
+        return Detail.of("owner", scope.owner())
+                .and("publishes to", scope.publishedTopics())
+                .and("acknowledges in", scope.groups());
     }
 }

@@ -102,10 +102,10 @@ class KafkaRewindTest extends SessionFixture {
 
         assertThat(audited())
                 .containsExactly(
-                        "admin seek group 'g' done news-0 from 9 to 7",
-                        "admin seek group 'g' done 2 more within a minute; the last: news-0 from 8 to 5",
-                        "admin seek group 'g' done news-0 from 5 to -1",
-                        "admin seek group 'g' done news-0 from 0 to none");
+                        "admin seek group 'g' done offsets: news-0 9 → 7",
+                        "admin seek group 'g' done 2 more within a minute; the last: offsets: news-0 8 → 5",
+                        "admin seek group 'g' done offsets: news-0 5 → -1",
+                        "admin seek group 'g' done offsets: news-0 0 → none");
     }
 
     @Test
@@ -114,7 +114,7 @@ class KafkaRewindTest extends SessionFixture {
         commit("g", 0);
         sessions.flushAudit();
 
-        assertThat(audited()).hasSize(2).last().asString().endsWith("news-0 from 8 to 0");
+        assertThat(audited()).hasSize(2).last().asString().endsWith("offsets: news-0 8 → 0");
     }
 
     @Test
@@ -222,7 +222,7 @@ class KafkaRewindTest extends SessionFixture {
             assertThat(committed()).isEqualTo(9);
             endPeriod();
         }
-        assertThat(audited()).hasSize(10).containsOnly("admin seek group 'g' done news-0 from 10 to 9");
+        assertThat(audited()).hasSize(10).containsOnly("admin seek group 'g' done offsets: news-0 10 → 9");
     }
 
     @Test
@@ -230,6 +230,6 @@ class KafkaRewindTest extends SessionFixture {
         groups.elect(0).join();
 
         assertThat(submit("g", 1, true).join()).containsKey(partition);
-        assertThat(audited()).containsExactly("admin seek group 'g' failed news-0 from 9 to 1");
+        assertThat(audited()).containsExactly("admin seek group 'g' failed offsets: news-0 9 → 1");
     }
 }

@@ -12,6 +12,7 @@ import io.mq.core.command.producer.ExpireProducersCommand;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.StartPosition;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
@@ -245,9 +246,25 @@ public final class Destinations {
                     });
                     return state.hasGroup(group)
                             ? groups.configurer().requireQueue(group)
-                            : groups.configurer().alter(group, settings);
+                            : createQueueGroup(group, settings);
                 })
                 .thenCompose(configured -> starter.begin(group, topic, start, stored -> {}));
+    }
+
+    /** Never changes a group that another request has just created, or that this node's replica lacked. */
+    private CompletableFuture<GroupSettings> createQueueGroup(String group, GroupSettings.Change settings) {
+        return groups.configurer()
+                .alter(group, settings, List.of(), alteration -> {
+                    if (alteration.skipsMessages()) {
+                        throw usedOtherwise(group);
+                    }
+                    if (alteration.changesSettings()) {
+                        throw Groups.alreadyExists(group);
+                    }
+                })
+                .exceptionallyCompose(failure -> Failures.hasReason(failure, Reason.GROUP_EXISTS)
+                        ? groups.configurer().requireQueue(group)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Returns whether the subscription's group exists with another topic or selector, or as a log group. */
@@ -259,6 +276,12 @@ public final class Destinations {
                         || !settings.filter().equals(request.settings().filter().orElse(""))
                         || state.topicsOf(group).stream()
                                 .anyMatch(topic -> !topic.name().equals(request.topic())));
+    }
+
+    static BrokerException usedOtherwise(String name) {
+        return BrokerException.of(
+                Reason.SUBSCRIPTION_IN_USE,
+                "'%s' already exists for another purpose; delete it or use another name".formatted(name));
     }
 
     /** Throws if the group is missing, or has a member on this node that uses no claim. */

@@ -26,8 +26,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -79,12 +83,15 @@ public final class GroupConfigurer {
      * topics added. Repeating the call adds the remaining topics.
      */
     public CompletableFuture<GroupSettings> alter(String group, GroupSettings.Change change, List<String> topicNames) {
-        return alter(group, change, topicNames, () -> {});
+        return alter(group, change, topicNames, alteration -> {});
     }
 
-    /** @param changeCheck runs if the settings of an existing group would change, and throws to refuse that */
+    /**
+     * @param changeCheck throws to refuse the alteration. It sees the current settings, and runs again if another change
+     *     wins a race, so its last call describes what is stored.
+     */
     public CompletableFuture<GroupSettings> alter(
-            String group, GroupSettings.Change change, List<String> topicNames, Runnable changeCheck) {
+            String group, GroupSettings.Change change, List<String> topicNames, Consumer<GroupAlteration> changeCheck) {
         return alter(group, change, topicNames, changeCheck, false);
     }
 
@@ -92,7 +99,7 @@ public final class GroupConfigurer {
             String group,
             GroupSettings.Change change,
             List<String> topicNames,
-            Runnable changeCheck,
+            Consumer<GroupAlteration> changeCheck,
             boolean isDryRun) {
         change.filter().map(Packer::asStored).ifPresent(Filter::parse);
         Bounds.require("topics", topicNames.size(), 0, TOPICS_PER_CALL_MAX);
@@ -112,7 +119,7 @@ public final class GroupConfigurer {
 
     /** Fails as {@link #alter} would, but stores nothing. */
     public CompletableFuture<GroupSettings> validate(
-            String group, GroupSettings.Change change, List<String> topicNames, Runnable changeCheck) {
+            String group, GroupSettings.Change change, List<String> topicNames, Consumer<GroupAlteration> changeCheck) {
         return alter(group, change, topicNames, changeCheck, true);
     }
 
@@ -127,11 +134,13 @@ public final class GroupConfigurer {
         return setPause(group, Optional.of(pause)).thenApply(done -> pause);
     }
 
-    public CompletableFuture<Void> resume(String group) {
+    /** Returns the pause that the group had. */
+    public CompletableFuture<Optional<GroupPause>> resume(String group) {
         return setPause(group, Optional.empty());
     }
 
-    private CompletableFuture<Void> setPause(String group, Optional<GroupPause> pause) {
+    private CompletableFuture<Optional<GroupPause>> setPause(String group, Optional<GroupPause> pause) {
+        AtomicReference<Optional<GroupPause>> replaced = new AtomicReference<>();
         CompletableFuture<GroupSettings> stored = configure(group, false, (before, exists) -> {
             if (!exists) {
                 throw Groups.notFound(group);
@@ -140,13 +149,15 @@ public final class GroupConfigurer {
                 // Kafka's fetch requests name no group, so the broker could not hold them back.
                 subscriptions.kafkaMembers().requireNone(group, "pause the group");
             }
+            replaced.set(before.limits().activePause(clock));
             return before.withPause(pause);
         });
         return stored.thenRun(() -> LOG.log(
-                Level.INFO,
-                "Consumer group ''{0}'' is {1}",
-                group,
-                pause.map(GroupPause::describe).orElse("resumed")));
+                        Level.INFO,
+                        "Consumer group ''{0}'' is {1}",
+                        group,
+                        pause.map(GroupPause::describe).orElse("resumed")))
+                .thenApply(logged -> replaced.get());
     }
 
     /** Stores the oldest offset for each partition in which the group has none. */
@@ -159,15 +170,25 @@ public final class GroupConfigurer {
     }
 
     private CompletableFuture<GroupSettings> apply(
-            String group, GroupSettings.Change change, List<Topic> topics, Runnable changeCheck, boolean isDryRun) {
+            String group,
+            GroupSettings.Change change,
+            List<Topic> topics,
+            Consumer<GroupAlteration> changeCheck,
+            boolean isDryRun) {
         return configure(group, isDryRun, (before, exists) -> {
             GroupSettings after = (change.isForQueues() && !exists ? before.asQueue() : before).with(change);
             if (!after.filter().equals(before.filter())) {
                 Ambiguities.requireNone(after.filter());
             }
-            if (exists && !after.equals(before)) {
-                changeCheck.run();
-            }
+            Set<String> read =
+                    shards.state().topicsOf(group).stream().map(Topic::name).collect(Collectors.toSet());
+            changeCheck.accept(new GroupAlteration(
+                    Optional.of(before).filter(present -> exists),
+                    after,
+                    topics.stream()
+                            .map(Topic::name)
+                            .filter(name -> !read.contains(name))
+                            .toList()));
             if (before.isQueue() && !after.isQueue()) {
                 throw queueGroup(group);
             }

@@ -29,9 +29,11 @@ public record RetentionHold(Shards shards) {
                 .toList();
     }
 
-    /** Ends the hold in the whole cluster. Does nothing if there is none. */
-    public CompletableFuture<Void> end() {
-        return shards.caughtUp().thenCompose(done -> end(heldShards().stream()));
+    /** Ends the hold in the whole cluster. Returns whether there was one. */
+    public CompletableFuture<Boolean> end() {
+        return shards.caughtUp()
+                .thenApply(done -> heldShards())
+                .thenCompose(held -> end(held.stream()).thenApply(ended -> !held.isEmpty()));
     }
 
     static CompletableFuture<Void> end(Stream<Shard> held) {

@@ -126,6 +126,21 @@ public final class Topics {
                 .thenCompose(created -> propagator.put(created.topic()).thenApply(reported -> created));
     }
 
+    /**
+     * Like {@link #create}, but never creates the topic. The result is empty if it does not exist.
+     *
+     * @throws BrokerException if the request is rejected immediately; later errors fail the future
+     */
+    public CompletableFuture<Optional<Topic>> findDeclared(String name, int partitions, TopicConfig requested) {
+        requireNotNegative(partitions);
+        return shards.caughtUp(List.of(shards.catalog()))
+                .thenApply(upToDate -> shards.catalog()
+                        .state()
+                        .catalog()
+                        .find(name)
+                        .map(new TopicDeclaration(partitions, requested)::requireMetBy));
+    }
+
     /** Throws if {@link #create} would reject the request immediately. Changes nothing. */
     public void validateCreation(String name, int partitions, TopicConfig requested) {
         TopicConfig config = TopicConfig.DEFAULTS.with(requested);
