@@ -397,6 +397,11 @@ class PlanSessionTest extends SessionFixture {
 
         accept.confirm(next);
         assertThat(fixture.broker().gaps().problems()).isEmpty();
+        assertThat(auditEvents)
+                .last()
+                .extracting(Audit.Event::detail)
+                .asString()
+                .startsWith("lost messages: 0:");
     }
 
     @Test
