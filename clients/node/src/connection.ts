@@ -32,7 +32,7 @@ export class Connection {
     this.timeout = checkInteger('timeout', timeout, 1, TIMER_MILLIS_MAX);
     if (typeof logger?.warn !== 'function') throw new TypeError('logger must have a method warn');
     this.logger = logger;
-    this.#credentials = new Credentials(parsed, credentials);
+    this.#credentials = new Credentials(parsed, credentials, logger);
     this.#nodes = new Nodes(parsed, this.#credentials.tls, keepalive);
   }
 

@@ -141,7 +141,10 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
     const { topic, consumerGroup, start } = this.#request;
     const call = (this.#stream = await this.#connection.stream(pb.service.Consume));
     call.send({ init: { topics: [topic], consumerGroup, start, decoded: true } });
-    if (this.#closing || !(await call.read()).ready?.decoded) return call.cancel();
+    if (this.#closing) return call.cancel();
+    const { ready } = await call.read();
+    reconnects.signedIn = true;
+    if (!ready?.decoded) return call.cancel();
     const stream = new LogStream(call, topic);
     try {
       for (;;) {

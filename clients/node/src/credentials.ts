@@ -1,8 +1,7 @@
 import { type ChannelCredentials, credentials, Metadata } from '@grpc/grpc-js';
 import { checkFlag, checkNoOthers, checkOptions } from './checks';
-import type { ClientOptions, TlsOptions } from './options';
-import { TIMED_OUT, within } from './promises';
-import { unavailable } from './status';
+import type { ClientOptions, Logger, TlsOptions } from './options';
+import { TokenFunction } from './tokens';
 
 export type CredentialOptions = Pick<ClientOptions, 'tls' | 'user' | 'password' | 'token' | 'allowPlaintextSignIn'>;
 
@@ -12,9 +11,9 @@ const LOOPBACK = /^(localhost|127(\.\d+){3}|\[::1\]):\d+$/;
 export class Credentials {
   readonly tls: ChannelCredentials | undefined;
   readonly #header: string | undefined;
-  readonly #provider: (() => string | Promise<string>) | undefined;
+  readonly #provider: TokenFunction | undefined;
 
-  constructor(addresses: readonly string[], options: CredentialOptions) {
+  constructor(addresses: readonly string[], options: CredentialOptions, logger: Logger) {
     const { tls, user, password, token, allowPlaintextSignIn, ...others } = options;
     checkNoOthers(others);
     if ((user === undefined) !== (password === undefined) || (user !== undefined && token !== undefined)) {
@@ -27,22 +26,15 @@ export class Credentials {
     }
     if (tls) this.tls = channelCredentials(Number(tls) === 1 ? {} : checkOptions('tls', tls as TlsOptions));
     if ((user ?? password ?? null) !== null) this.#header = basic(text('user', user), text('password', password));
-    if (typeof token === 'function') this.#provider = token;
+    if (typeof token === 'function') this.#provider = new TokenFunction(async () => obtained(await token()), logger);
     else if (token !== undefined) this.#header = bearer(token);
   }
 
   async metadata(timeout: number): Promise<Metadata> {
     const metadata = new Metadata();
-    if (this.#header) metadata.set('authorization', this.#header);
-    if (!this.#provider) return metadata;
-    try {
-      const token = await within(timeout, this.#provider());
-      if (token === TIMED_OUT) throw new Error('the function did not return in time');
-      metadata.set('authorization', bearer(token));
-      return metadata;
-    } catch (cause) {
-      throw Object.assign(unavailable(`cannot obtain a token: ${String(cause)}`), { cause });
-    }
+    const header = this.#provider ? await this.#provider.call(timeout) : this.#header;
+    if (header) metadata.set('authorization', header);
+    return metadata;
   }
 }
 
@@ -67,6 +59,11 @@ function text(name: string, value: unknown): string {
 
 function basic(user: string, password: string): string {
   return `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
+}
+
+function obtained(token: unknown): string {
+  if (!token) throw new TypeError('the token function returned nothing');
+  return bearer(token);
 }
 
 function bearer(token: unknown): string {

@@ -25,7 +25,7 @@ export interface ClientOptions {
   keepalive?: number;
   /** The size of unconfirmed messages at which `enqueue` waits. Default: 16 MiB. */
   bufferBytes?: number;
-  /** Receives reconnects, failed handlers and lost leases. Default: `console`. */
+  /** Receives reconnects, failures of the token function or a handler, and lost leases. Default: `console`. */
   logger?: Logger;
 }
 

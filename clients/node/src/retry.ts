@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AuthenticationError, LimitError, MqError, UnavailableError } from './errors';
 import type { Logger } from './options';
+import { NoTokenError } from './status';
 
 const DELAY_MILLIS_MIN = 50;
 /** Leaves time to resume within 2 s after a node is ready. */
@@ -9,7 +10,7 @@ const DELAY_MILLIS_MAX = 400;
 /** A stream that lasted this long was accepted, even if it had nothing to deliver. */
 const ACCEPTED_MILLIS = 5000;
 /** A long outage should be visible without flooding the log. */
-const WARNING_INTERVAL_MILLIS = 30_000;
+export const WARNING_INTERVAL_MILLIS = 30_000;
 
 function delayAfter(failures: number, error: MqError): number {
   const delay = Math.min(DELAY_MILLIS_MIN * 2 ** failures, DELAY_MILLIS_MAX) * (0.8 + 0.4 * Math.random());
@@ -46,6 +47,8 @@ export async function retry<T>(attempt: (until: number) => Promise<T>, deadline:
 
 /** Paces the successive streams of a worker or consumer. */
 export class Reconnects {
+  /** Whether the server has answered on the current stream. */
+  signedIn = false;
   accepted = false;
   #started = performance.now();
   #warned = -Infinity;
@@ -61,15 +64,17 @@ export class Reconnects {
     const now = performance.now();
     const accepted = this.accepted || now - this.#started > ACCEPTED_MILLIS;
     // An expired token may have a successor. Only a late attempt of this same member can have fenced it.
-    const expired = accepted && error instanceof AuthenticationError;
+    const expired = (accepted || this.signedIn) && error instanceof AuthenticationError;
     if (!(error.retryable || expired || ['SUBSCRIBER_STALLED', 'MEMBER_FENCED'].includes(error.reason))) throw error;
-    if (now - this.#warned > WARNING_INTERVAL_MILLIS) {
+    // A renewal is routine. If it fails, the token function or the next stream reports that.
+    const isQuiet = (expired && this.signedIn) || error instanceof NoTokenError;
+    if (!isQuiet && now - this.#warned > WARNING_INTERVAL_MILLIS) {
       this.#warned = now;
       this.logger.warn(`${this.name} is reconnecting after ${error.message}`);
     }
     this.#failures = accepted ? 0 : this.#failures + 1;
     await sleep(delayAfter(this.#failures, error));
-    this.accepted = false;
+    this.signedIn = this.accepted = false;
     this.#started = performance.now();
   }
 }

@@ -20,6 +20,11 @@ const TYPES: Partial<Record<Code, typeof errors.MqError>> = {
 
 const INTERRUPTED = [Code.CANCELLED, Code.UNKNOWN, Code.DEADLINE_EXCEEDED, Code.INTERNAL, Code.UNAVAILABLE];
 
+/** The token function has failed, which the client has logged. */
+export class NoTokenError extends errors.UnavailableError {
+  override readonly name = 'UnavailableError';
+}
+
 export function unavailable(message: string): errors.MqError {
   return new errors.UnavailableError('UNAVAILABLE', message, true);
 }

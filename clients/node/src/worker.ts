@@ -146,7 +146,7 @@ export class Worker {
       const previousStream = this.#leases.previousStream(this.#lastReady?.streamId);
       stream.send({ init: { ...this.#init, consumerId: this.#lastReady?.consumerId, previousStream } });
       this.#lastReady = (await stream.read(this.#connection.timeout)).ready;
-      reconnects.accepted = this.#isStreamAccepted = true;
+      reconnects.signedIn = reconnects.accepted = this.#isStreamAccepted = true;
       this.#pauses.silence = 0;
       this.#prefetch.maxAttempts = this.#lastReady?.maxAttempts ?? 0;
       for (;;) {

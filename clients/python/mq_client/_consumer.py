@@ -204,7 +204,9 @@ class AsyncConsumer:
         init = pb.ConsumeInit(topics=[topic], consumer_group=group, start=self._request.start, decoded=True)
         async with self._connection.stream("Consume", pb.ConsumeResponse) as call:
             call.send(pb.ConsumeRequest(init=init))
-            if not (await call.read()).ready.decoded:
+            ready = (await call.read()).ready
+            reconnects.signed_in = True
+            if not ready.decoded:
                 return
             stream = LogStream(call, topic)
             try:

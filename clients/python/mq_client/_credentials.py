@@ -1,19 +1,18 @@
 """TLS and the authorization header."""
 
-import asyncio
 import base64
 import inspect
 import ipaddress
 import re
-import threading
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 
 import grpc
 
 from ._checks import check_flag
-from ._errors import unavailable
 from ._options import ClientOptions, Tls
+from ._tokens import TokenFunction
 
 
 class Credentials:
@@ -27,22 +26,14 @@ class Credentials:
             raise ValueError("passwords and tokens are not sent to another machine in plain text; set tls")
         if inspect.iscoroutinefunction(options.get("token")):
             raise TypeError("the token function runs on a thread, so it must not be async")
-        self._provider = token if callable(token) else None
+        self._provider = TokenFunction(partial(_obtain, token)) if callable(token) else None
         self._header = None if token is None or callable(token) else _bearer(token)
         if user is not None:
             pair = f"{_text('user', user)}:{_text('password', password)}"
             self._header = "Basic " + base64.b64encode(pair.encode()).decode()
 
     async def metadata(self, timeout: float) -> tuple[tuple[str, str], ...]:
-        header = self._header
-        if self._provider:
-            try:
-                if threading.main_thread().is_alive():
-                    header = _bearer(await asyncio.wait_for(asyncio.to_thread(self._provider), timeout))
-                else:
-                    header = _bearer(self._provider())  # Python's executors stop with the main thread.
-            except Exception as error:
-                raise unavailable(f"cannot obtain a token: {error!r}") from error
+        header = await self._provider.call(timeout) if self._provider else self._header
         return (("authorization", header),) if header else ()
 
 
@@ -62,6 +53,13 @@ def _text(name: str, value: object) -> str:
     if type(value).__str__ is object.__str__ and type(value) is not int:
         raise TypeError(f"{name} must be a string or bytes, but has the type {type(value).__name__}")
     return f"{value}"
+
+
+def _obtain(function: Callable[[], object]) -> str:
+    token = function()
+    if token in (None, "", b""):
+        raise ValueError("the token function returned nothing")
+    return _bearer(token)
 
 
 def _bearer(given: object) -> str:

@@ -63,6 +63,10 @@ class UnavailableError(MqError):
     """No node completed the request in time."""
 
 
+class NoTokenError(UnavailableError):
+    """The token function has failed, which the client has logged."""
+
+
 _TYPES = {
     "INVALID_ARGUMENT": InvalidArgumentError,
     "OUT_OF_RANGE": InvalidArgumentError,

@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable
 from time import monotonic
 from typing import TypeVar
 
-from ._errors import AuthenticationError, LimitError, MqError, UnavailableError
+from ._errors import AuthenticationError, LimitError, MqError, NoTokenError, UnavailableError
 
 T = TypeVar("T")
 log = logging.getLogger("mq_client")
@@ -18,7 +18,7 @@ _DELAYS_SECONDS = (0.05, 0.1, 0.2, 0.4)
 # A stream that lasted this long was accepted, even if it had nothing to deliver.
 _ACCEPTED_SECONDS = 5.0
 # A long outage should be visible without flooding the log.
-_WARNING_INTERVAL_SECONDS = 30.0
+WARNING_INTERVAL_SECONDS = 30.0
 
 
 def _delay(failures: int, error: MqError) -> float:
@@ -56,6 +56,7 @@ class Reconnects:
     """Paces the successive streams of a worker or consumer."""
 
     def __init__(self, name: str) -> None:
+        self.signed_in = False  # Whether the server has answered on the current stream.
         self.accepted = False
         self._name = name
         self._started = monotonic()
@@ -66,12 +67,14 @@ class Reconnects:
         now = monotonic()
         accepted = self.accepted or now - self._started > _ACCEPTED_SECONDS
         # An expired token may have a successor. Only a late attempt of this same member can have fenced it.
-        expired = accepted and isinstance(error, AuthenticationError)
+        expired = (accepted or self.signed_in) and isinstance(error, AuthenticationError)
         if not (error.retryable or expired or error.reason in ("SUBSCRIBER_STALLED", "MEMBER_FENCED")):
             raise error
-        if now - self._warned > _WARNING_INTERVAL_SECONDS:
+        # A renewal is routine. If it fails, the token function or the next stream reports that.
+        is_quiet = (expired and self.signed_in) or isinstance(error, NoTokenError)
+        if not is_quiet and now - self._warned > WARNING_INTERVAL_SECONDS:
             self._warned = now
             log.warning("%s is reconnecting after %s", self._name, error)
         self._failures = 0 if accepted else self._failures + 1
         await asyncio.sleep(_delay(self._failures, error))
-        self.accepted, self._started = False, monotonic()
+        self.signed_in, self.accepted, self._started = False, False, monotonic()

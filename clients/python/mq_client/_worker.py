@@ -142,7 +142,7 @@ class AsyncWorker:
                     init.MergeFrom(self._init)
                     stream.send(pb.ConsumeRequest(init=init))
                     ready = (await stream.read(self._connection.timeout)).ready
-                    reconnects.accepted = True
+                    reconnects.signed_in = reconnects.accepted = True
                     await self._read(stream, ready)
             except MqError as error:
                 if not self._drained.is_set():

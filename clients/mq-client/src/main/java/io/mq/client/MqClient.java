@@ -354,7 +354,7 @@ public final class MqClient implements AutoCloseable {
 
         /**
          * Authenticates with expiring bearer tokens. The supplier is called for every request and stream. It runs on a
-         * dedicated thread and may block.
+         * dedicated thread and may block, but is interrupted after a minute. The client logs its failures, and retries.
          *
          * <p>A stream whose token expires is reopened.
          */

@@ -83,6 +83,18 @@ public abstract class ConnectionOptions implements Referenceable, Serializable {
         set(Option.TOKEN, token);
     }
 
+    public String getTokenFile() {
+        return options.text(Option.TOKEN_FILE);
+    }
+
+    /**
+     * Sets a file with a bearer token, which is used if no user or token is given. The file is read for each request, so
+     * another program can replace a token before it expires.
+     */
+    public void setTokenFile(String file) {
+        set(Option.TOKEN_FILE, file);
+    }
+
     public boolean isTls() {
         return options.flag(Option.TLS);
     }

@@ -78,16 +78,18 @@ public final class AuthCredentials {
      *     waiting for a stream that needs the header.
      */
     public CallCredentials credentials(boolean isPlainTextAllowed, Executor supplierThread) {
-        Executor executor = mayBlock ? supplierThread : Runnable::run;
+        TokenSupplier supplier = new TokenSupplier(header, supplierThread, System::nanoTime);
         return new CallCredentials() {
             @Override
             public void applyRequestMetadata(RequestInfo request, Executor loop, MetadataApplier call) {
-                if (isPlainTextAllowed || isPrivate(request)) {
-                    executor.execute(() -> apply(call));
-                } else {
+                if (!isPlainTextAllowed && !isPrivate(request)) {
                     call.fail(
                             Status.UNAUTHENTICATED.withDescription(
                                     "passwords and tokens are not sent to another machine in plain text; call tls() on the client's builder"));
+                } else if (mayBlock) {
+                    supplier.get(value -> apply(value, call), call::fail);
+                } else {
+                    apply(header.get(), call);
                 }
             }
         };
@@ -100,16 +102,9 @@ public final class AuthCredentials {
                         && server.getAddress().isLoopbackAddress());
     }
 
-    private void apply(MetadataApplier call) {
+    private static void apply(String header, MetadataApplier call) {
         Metadata headers = new Metadata();
-        try {
-            headers.put(AUTHORIZATION, header.get());
-        } catch (RuntimeException e) {
-            // Fail with a retryable status, because the token provider may be only temporarily unavailable.
-            call.fail(
-                    Status.UNAVAILABLE.withDescription("cannot obtain a token").withCause(e));
-            return;
-        }
+        headers.put(AUTHORIZATION, header);
         call.apply(headers);
     }
 }

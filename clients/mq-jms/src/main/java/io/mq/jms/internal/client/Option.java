@@ -9,6 +9,7 @@ public enum Option {
     USER("user"),
     PASSWORD("password"),
     TOKEN("token"),
+    TOKEN_FILE("tokenFile"),
     TLS("tls", false),
     CA_FILE("caFile"),
     CERTIFICATE_FILE("certificateFile"),

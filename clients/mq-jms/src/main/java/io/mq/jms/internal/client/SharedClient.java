@@ -5,6 +5,9 @@ import io.mq.client.MqClient;
 import io.mq.client.QueueReceiver;
 import io.mq.client.ReceiverConfig;
 import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -124,11 +127,22 @@ public final class SharedClient {
             builder.user(options.text(Option.USER), Objects.toString(options.text(Option.PASSWORD), ""));
         } else if (options.text(Option.TOKEN) != null) {
             builder.token(options.text(Option.TOKEN));
+        } else if (options.text(Option.TOKEN_FILE) != null) {
+            Path file = Path.of(options.text(Option.TOKEN_FILE));
+            builder.token(() -> readToken(file));
         }
         if (options.flag(Option.ALLOW_PLAIN_TEXT_SIGN_IN)) {
             builder.allowPlainTextSignIn();
         }
         return Threads.callDetached(builder::build);
+    }
+
+    private static String readToken(Path file) {
+        try {
+            return Files.readString(file).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException("tokenFile " + file + " cannot be read: " + e, e);
+        }
     }
 
     public MqClient client() {
