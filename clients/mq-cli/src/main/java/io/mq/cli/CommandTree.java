@@ -10,6 +10,7 @@ import io.mq.cli.command.ConsumeCommand;
 import io.mq.cli.command.ContextCommand;
 import io.mq.cli.command.DeadLettersCommand;
 import io.mq.cli.command.GroupCommand;
+import io.mq.cli.command.LoginCommand;
 import io.mq.cli.command.MessageCommand;
 import io.mq.cli.command.OptionValues;
 import io.mq.cli.command.PublishCommand;
@@ -55,6 +56,9 @@ final class CommandTree {
             ClusterCommand.class,
             UserCommand.class,
             AccessCommand.class,
+            LoginCommand.class,
+            LoginCommand.Logout.class,
+            LoginCommand.PrintToken.class,
             ContextCommand.class,
             CompletionCommand.class);
 

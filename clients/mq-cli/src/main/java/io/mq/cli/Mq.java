@@ -1,6 +1,7 @@
 package io.mq.cli;
 
 import io.mq.cli.command.CliInvocation;
+import io.mq.cli.node.ContextLock;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Shell;
 import java.time.Duration;
@@ -38,7 +39,13 @@ public final class Mq {
         System.setProperty("picocli.disable.closures", "true");
         Shell shell = Shell.ofProcess();
         CountDownLatch ended = new CountDownLatch(1);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(shell, ended), "mq-stop"));
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> {
+                            shutDown(shell, ended);
+                            ContextLock.awaitRelease();
+                        },
+                        "mq-stop"));
         int status;
         try {
             status = run(shell, List.of(arguments));

@@ -41,6 +41,14 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage("org.apache.hc..", "io.grpc.."));
 
+    /** A command whose token is fresh must not pay for loading the library. */
+    @ArchTest
+    static final ArchRule onlyCallsToTheProviderUseTheOAuthLibrary = noClasses()
+            .that()
+            .haveNameNotMatching(".*\\.(ProviderClient|DeviceFlow)")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("com.nimbusds.."));
+
     @ArchTest
     static final ArchRule onlyTheDecoderUsesProtobuf = noClasses()
             .that()

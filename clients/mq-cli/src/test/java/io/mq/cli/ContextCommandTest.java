@@ -34,6 +34,16 @@ class ContextCommandTest extends WithRecordingNode {
                 .isEqualTo("rw-------");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"pw ", "pw \n", "\ufeffpw \r\n", "pw \n\n", "pw \r\n\r\n"})
+    void passwordFileHoldsWhatWasTyped(String content) throws IOException {
+        Path password = Files.writeString(mq.home().resolve("password"), content);
+
+        mq.run("context add prod --user al --password-file " + password).ok();
+
+        assertThat(file).content().contains("\"secret\":\"pw \"");
+    }
+
     @Test
     void savedSecretIsNotSentToAnotherServer() {
         mq.run("access me --server " + url).ok();

@@ -2,6 +2,7 @@ package io.mq.cli.command;
 
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
+import io.mq.cli.node.Target;
 import io.mq.cli.node.TargetOptions;
 import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
@@ -75,9 +76,13 @@ public final class CliInvocation {
 
     RestClient rest() {
         if (rest == null) {
-            rest = new RestClient(target.resolve(), TIMEOUT, shell.stop(), this::warnOnce);
+            rest = rest(target.resolve());
         }
         return rest;
+    }
+
+    RestClient rest(Target node) {
+        return new RestClient(node, TIMEOUT, shell.stop(), this::warnOnce);
     }
 
     private void warnOnce(String warning) {

@@ -27,10 +27,7 @@ public record ContextCommand(CliInvocation call) {
                             names = {"--use", "--select"},
                             description = "Also make it the current context.")
                     boolean isToUse) {
-        OptionValues.require(
-                name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"),
-                "a context name must start with a letter or digit, and may contain only letters,"
-                        + " digits and _ . @ -");
+        requireValidName(name);
         ContextStore store = store();
         Target target = call.target()
                 .amend(Optional.of(name).filter(store.names()::contains).map(store::get));
@@ -84,6 +81,13 @@ public record ContextCommand(CliInvocation call) {
     void delete(@Parameters(paramLabel = "CONTEXT") String name) {
         store().delete(name);
         call.done(Json.of("deleted", name), "Deleted context '" + name + "'.");
+    }
+
+    static void requireValidName(String name) {
+        OptionValues.require(
+                name.matches("[\\p{L}\\d][\\p{L}\\d_.@-]*"),
+                "a context name must start with a letter or digit, and may contain only letters,"
+                        + " digits and _ . @ -");
     }
 
     private ContextStore store() {

@@ -40,6 +40,10 @@ public final class CredentialOptions {
             description = "Authenticate with the token in this file instead of a user and password.")
     private Path tokenFile;
 
+    boolean isGiven() {
+        return user != null || passwordFile != null || tokenFile != null;
+    }
+
     /** Returns the credentials given by the options, or empty if there are none. */
     Optional<Credentials> credentials(Shell shell) {
         if (tokenFile != null && user != null) {
@@ -49,13 +53,13 @@ public final class CredentialOptions {
             throw ExitException.usageError("--password-file requires --user");
         }
         if (tokenFile != null) {
-            return Optional.of(new Credentials(Optional.empty(), token()));
+            return Optional.of(new Credentials.Fixed(Optional.empty(), token()));
         }
         if (user != null && (user.isEmpty() || user.contains(":"))) {
             throw ExitException.usageError(
                     "--user must not be empty or contain a colon; pass the password in " + PASSWORD);
         }
-        return Optional.ofNullable(user).map(name -> new Credentials(Optional.of(name), password(shell)));
+        return Optional.ofNullable(user).map(name -> new Credentials.Fixed(Optional.of(name), password(shell)));
     }
 
     private String token() {
@@ -77,10 +81,10 @@ public final class CredentialOptions {
                         "no password for user %s; set %s or use --password-file".formatted(user, PASSWORD)));
     }
 
-    /** Reads a secret from a file, without the trailing newline that an editor or echo adds. */
+    /** Reads a secret from a file, without the byte order mark and the final line breaks that editors add. */
     public static String readSecret(String option, Path file) {
         try {
-            return Files.readString(file).replaceFirst("\\R\\z", "");
+            return Files.readString(file).replaceAll("\\A\\x{FEFF}|\\v+\\z", "");
         } catch (IOException e) {
             throw ExitException.unreadable(option, file, e);
         }

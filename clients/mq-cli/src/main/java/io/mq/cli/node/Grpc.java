@@ -8,6 +8,7 @@ import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.logging.Level;
@@ -61,12 +62,21 @@ public final class Grpc {
         if (Target.hasTls(target.server())) {
             target.authorities().ifPresentOrElse(builder::tls, builder::tls);
         }
-        target.credentials()
-                .ifPresent(who -> who.user()
-                        .ifPresentOrElse(name -> builder.user(name, who.secret()), () -> builder.token(who.secret())));
+        if (target.credentials().orElse(null) instanceof Credentials.Fixed who) {
+            who.user().ifPresentOrElse(name -> builder.user(name, who.secret()), () -> builder.token(who.secret()));
+        }
+        AtomicReference<ExitException> signedOut = new AtomicReference<>();
+        target.login().ifPresent(login -> builder.token(() -> token(login, rest, signedOut)));
         try (MqClient client = options.apply(builder).build()) {
             return work.apply(client);
+        } catch (ExitException e) {
+            throw signedOut.get() == null || e instanceof SavedLogin.EndedException
+                    ? e
+                    : e.withOutcome(signedOut.get().getMessage());
         } catch (MqException e) {
+            if (e.code() == Code.UNAUTHENTICATED && signedOut.get() != null) {
+                throw signedOut.get();
+            }
             if (e.code() == Code.DATA_LOSS) {
                 throw new CorruptReadException(errorMessage(e), Json.empty());
             }
@@ -81,6 +91,24 @@ public final class Grpc {
             throw ExitException.failed(
                     "these messages need a native compression library, which cannot run from %s; set JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIR, with a writable directory that is not mounted noexec"
                             .formatted(System.getProperty("java.io.tmpdir")));
+        }
+    }
+
+    /**
+     * The client retries for as long as its supplier throws. When the sign-in has ended, it therefore gets the last
+     * token, and stops once the node refuses that.
+     */
+    private static String token(SavedLogin login, RestClient rest, AtomicReference<ExitException> signedOut) {
+        try {
+            String token = login.token();
+            signedOut.set(null);
+            return token;
+        } catch (UnavailableException e) {
+            rest.warn("cannot renew the token yet: " + e.getMessage());
+            throw e;
+        } catch (ExitException e) {
+            signedOut.set(e);
+            return login.lastToken();
         }
     }
 

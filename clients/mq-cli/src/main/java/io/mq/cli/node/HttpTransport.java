@@ -21,6 +21,7 @@ import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
@@ -29,7 +30,10 @@ import org.apache.hc.core5.http.io.entity.EntityUtils;
 import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 import org.apache.hc.core5.http.protocol.HttpCoreContext;
 
-/** Sends HTTP requests, each on a new connection, without retries and without following redirects. */
+/**
+ * Sends HTTP requests, each on a new connection, without following redirects. A request is repeated only if the node
+ * refuses the token of a login.
+ */
 final class HttpTransport {
 
     static final String USER_AGENT =
@@ -57,13 +61,22 @@ final class HttpTransport {
 
     /** @param body the JSON request body, or an empty string */
     Response send(String method, Route route, String body, Map<String, String> headers) {
+        Response response = sendOnce(request(method, route, body, headers));
+        if (response.status() != HttpStatus.SC_UNAUTHORIZED || target.login().isEmpty()) {
+            return response;
+        }
+        target.login().get().renewRefused();
+        return sendOnce(request(method, route, body, headers));
+    }
+
+    private Response sendOnce(ClassicHttpRequest request) {
         URI server = target.server();
-        String outcomeWarning = method.equals("GET") ? "" : ", but may have applied the change";
+        String outcomeWarning = request.getMethod().equals("GET") ? "" : ", but may have applied the change";
         try (Socket socket = new Socket(Proxy.NO_PROXY);
                 DefaultBHttpClientConnection connection = new DefaultBHttpClientConnection(Http1Config.DEFAULT)) {
             connection.bind(connect(socket));
-            ClassicHttpResponse response = new HttpRequestExecutor()
-                    .execute(request(method, route, body, headers), connection, HttpCoreContext.create());
+            ClassicHttpResponse response =
+                    new HttpRequestExecutor().execute(request, connection, HttpCoreContext.create());
             return new Response(
                     response.getCode(),
                     response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));

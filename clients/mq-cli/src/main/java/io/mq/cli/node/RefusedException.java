@@ -13,6 +13,10 @@ public final class RefusedException extends ExitException {
         this.problem = problem;
     }
 
+    boolean isUnauthenticated() {
+        return problem.text("reason").equals("UNAUTHENTICATED");
+    }
+
     /** Returns the response's problem document, which is empty if it has none. */
     public Json problem() {
         return problem;

@@ -236,15 +236,19 @@ public final class RestClient {
         if (response.status() < HttpStatus.SC_REDIRECTION) {
             return response;
         }
-        boolean lacksCredentials = response.status() == HttpStatus.SC_UNAUTHORIZED
-                && target.credentials().isEmpty();
         Json problem = Json.parse(response.body()).orElse(Json.empty());
         String text = problem.has("detail") ? errorMessage(problem) : unexpectedResponse(response);
         if (problem.text("reason").equals("CORRUPT_DATA")) {
             throw new CorruptReadException(text, problem.object("metadata"));
         }
         throw new RefusedException(
-                text + (lacksCredentials ? "; authenticate with --user or --token-file" : ""), problem);
+                text + (response.status() == HttpStatus.SC_UNAUTHORIZED ? signInAdvice() : ""), problem);
+    }
+
+    private String signInAdvice() {
+        return target.credentials().isEmpty()
+                ? "; authenticate with --user or --token-file, or run 'mq login'"
+                : target.login().map(login -> "; " + login.advice()).orElse("");
     }
 
     private String unexpectedResponse(Response response) {

@@ -29,9 +29,22 @@ public record Target(URI server, Optional<String> grpc, Optional<Path> authoriti
         if (credentials.isPresent() && !isPrivate(server)) {
             throw ExitException.usageError("passwords and tokens are not sent in plain text; use --server=https://…");
         }
+        if (credentials.orElse(null) instanceof SavedLogin login
+                && !login.server().equals(server)) {
+            throw ExitException.usageError("the sign-in of context '%s' is only for %s; run 'mq login --server %s'"
+                    .formatted(login.context(), login.server(), server));
+        }
         if (authorities.isPresent() && !hasTls(server)) {
             throw ExitException.usageError("--ca requires TLS; use --server=https://…");
         }
+    }
+
+    Target with(Optional<Credentials> other) {
+        return new Target(server, grpc, authorities, other);
+    }
+
+    Optional<SavedLogin> login() {
+        return credentials.filter(SavedLogin.class::isInstance).map(SavedLogin.class::cast);
     }
 
     /** Parses a URL, {@code host:port}, or a plain host name, which gets the default port 8080. */

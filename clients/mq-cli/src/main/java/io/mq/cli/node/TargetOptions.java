@@ -1,6 +1,8 @@
 package io.mq.cli.node;
 
+import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Shell;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -56,7 +58,52 @@ public final class TargetOptions {
 
     /** Returns the selected node and credentials. May prompt for a password. */
     public Target resolve() {
-        return mergeWith(contextName().map(name -> ContextStore.open(shell).get(name)));
+        return mergeWith(contextName()
+                .or(this::loginForAddress)
+                .map(name -> ContextStore.open(shell).get(name)));
+    }
+
+    /** Returns the node to sign in to, without credentials. The context need not exist. */
+    public Target resolveForLogin() {
+        if (signIn.isGiven()) {
+            throw ExitException.usageError(
+                    "'mq login' signs in with a browser; 'mq context add NAME' saves a password or a token");
+        }
+        ContextStore store = ContextStore.open(shell);
+        return amend(contextName()
+                .filter(store.names()::contains)
+                .or(() -> Optional.of(store.nameForLogin(givenAddress())).filter(store.names()::contains))
+                .map(name -> store.get(name).with(Optional.empty())));
+    }
+
+    /** Returns the context that {@code --context} or MQ_CONTEXT selects. */
+    public Optional<String> namedContext() {
+        return context != null || shell.variable("MQ_CONTEXT").isPresent() ? contextName() : Optional.empty();
+    }
+
+    /** Returns the selected context, if it has a login. */
+    public Optional<String> signedInContext() {
+        ContextStore store = ContextStore.open(shell);
+        return contextName().or(this::loginForAddress).map(store::known).filter(store::hasLogin);
+    }
+
+    /** Finds the context of an earlier {@code mq login} to exactly the address that the command is about to use. */
+    private Optional<String> loginForAddress() {
+        URI address = givenAddress();
+        try {
+            ContextStore store = ContextStore.open(shell);
+            return store.namesFor(address)
+                    .filter(name -> !signIn.isGiven() && store.hasLogin(name))
+                    .findFirst();
+        } catch (ExitException e) {
+            // A command that names its server does not depend on the file.
+            return Optional.empty();
+        }
+    }
+
+    private URI givenAddress() {
+        return Target.address(
+                server != null ? server : shell.variable("MQ_SERVER").orElse(DEFAULT_SERVER));
     }
 
     /**
@@ -74,8 +121,7 @@ public final class TargetOptions {
                 Optional.ofNullable(server)
                         .map(Target::address)
                         .or(() -> saved.map(Target::server))
-                        .orElseGet(
-                                () -> Target.address(shell.variable("MQ_SERVER").orElse(DEFAULT_SERVER))),
+                        .orElseGet(this::givenAddress),
                 Optional.ofNullable(grpc).or(() -> saved.flatMap(Target::grpc)),
                 Optional.ofNullable(authorities).or(() -> saved.flatMap(Target::authorities)),
                 signIn.credentials(shell).or(() -> saved.flatMap(Target::credentials)));

@@ -10,31 +10,44 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
-/** Creates a TLS context that trusts only the CA certificates in a PEM file. */
+/** Creates a TLS context that trusts the CA certificates in a PEM file. */
 final class TrustedAuthorities {
 
     private TrustedAuthorities() {}
 
     static SSLContext context(Path file) {
+        return context("--ca", file, false);
+    }
+
+    /** @param option the option that has named the file */
+    static SSLContext context(String option, Path file, boolean addsTrustStore) {
         try {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);
-            for (Certificate authority : read(file)) {
+            List<Certificate> authorities = new ArrayList<>(read(file));
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            if (addsTrustStore) {
+                trust.init((KeyStore) null);
+                authorities.addAll(List.of(((X509TrustManager) trust.getTrustManagers()[0]).getAcceptedIssuers()));
+            }
+            for (Certificate authority : authorities) {
                 trusted.setCertificateEntry("authority-" + trusted.size(), authority);
             }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, trust.getTrustManagers(), null);
             return context;
         } catch (CertificateException e) {
-            throw ExitException.usageError("--ca %s has no certificate; expected PEM".formatted(file));
+            throw ExitException.usageError("%s %s has no certificate; expected PEM".formatted(option, file));
         } catch (IOException e) {
-            throw ExitException.unreadable("--ca", file, e);
+            throw ExitException.unreadable(option, file, e);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java runtime does not support TLS", e);
         }

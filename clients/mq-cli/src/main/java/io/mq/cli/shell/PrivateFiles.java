@@ -54,6 +54,14 @@ public final class PrivateFiles {
         rename(next, file);
     }
 
+    /** Opens a lock file, and creates it and its directory if they are missing. */
+    public static FileChannel openForLocking(Path file) throws IOException {
+        if (!Files.isDirectory(file.getParent())) {
+            Files.createDirectories(file.getParent(), mode("rwx------"));
+        }
+        return FileChannel.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), mode("rw-------"));
+    }
+
     /** Restricts an existing file to its owner and fsyncs it. */
     public static void adopt(Path file) throws IOException {
         if (IS_POSIX) {

@@ -41,6 +41,9 @@ final class Examples {
     /** Matches the commands that need the id of an open connection. */
     private static final Pattern FOR_CONNECTED = Pattern.compile("mq connection (describe|close) .*");
 
+    /** Matches the commands that need a single sign-on provider. */
+    private static final Pattern FOR_PROVIDER = Pattern.compile("mq (login|print-token)\\b.*");
+
     private final TestShell mq;
     private final String url;
     private final Map<String, String> ids = new HashMap<>();
@@ -82,6 +85,10 @@ final class Examples {
         }
         if (FOR_CONNECTED.matcher(line).matches()) {
             assertThat(result.failed(1)).contains("is not open");
+            return;
+        }
+        if (FOR_PROVIDER.matcher(line).matches()) {
+            assertThat(result.failed(1)).containsAnyOf("has no single sign-on provider", "you are not signed in");
             return;
         }
         if (FOR_CLUSTERS.matcher(line).matches()) {

@@ -49,7 +49,8 @@ class TokenSupplierTest {
 
     private static CompletableFuture<String> outcome(TokenSupplier supplier) {
         CompletableFuture<String> outcome = new CompletableFuture<>();
-        supplier.get(outcome::complete, status -> outcome.complete(status.getCode().name()));
+        supplier.get(
+                outcome::complete, status -> outcome.complete(status.getCode().name()));
         return outcome;
     }
 
