@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        campaign: [simulator, seeds, node, log, queue, transactions, kafka, disaster, ledger, upgrade]
+        campaign: [simulator, seeds, node, log, queue, transactions, kafka, disaster, ledger, upgrade, sso]
     steps:
       - uses: actions/checkout@v5
         with:

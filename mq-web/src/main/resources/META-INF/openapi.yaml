@@ -1981,6 +1981,95 @@ paths:
         '404': { $ref: '#/components/responses/NotFound' }
         '503': { $ref: '#/components/responses/Unavailable' }
         default: { $ref: '#/components/responses/Problem' }
+  /api/v1/access/sign-in:
+    get:
+      operationId: describeSignIn
+      tags: [access]
+      summary: Get the identity provider at which people sign in
+      security: [{}]
+      responses:
+        '200':
+          description: "The provider, if there is one"
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/SignInOptions' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/access/sign-in/begin:
+    post:
+      operationId: beginSignIn
+      tags: [access]
+      summary: Begin a browser's authorization code flow with PKCE
+      security: [{}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/BeginSignIn' }
+      responses:
+        '200':
+          description: Where to send the browser
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/SignInAttempt' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/access/sign-in/redeem:
+    post:
+      operationId: redeemSignIn
+      tags: [access]
+      summary: Exchange the provider's authorization code for tokens
+      security: [{}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/RedeemCode' }
+      responses:
+        '200':
+          description: The provider's tokens
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ProviderTokens' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/access/sign-in/renew:
+    post:
+      operationId: renewSignIn
+      tags: [access]
+      summary: Exchange the provider's refresh token for new tokens
+      security: [{}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/RenewSignIn' }
+      responses:
+        '200':
+          description: The provider's tokens
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/ProviderTokens' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        default: { $ref: '#/components/responses/Problem' }
+  /api/v1/access/sign-in/end:
+    post:
+      operationId: endSignIn
+      tags: [access]
+      summary: Revoke the provider's refresh token
+      security: [{}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/EndSignIn' }
+      responses:
+        '200':
+          description: Where to send the browser
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/SignOutPage' }
+        '400': { $ref: '#/components/responses/Invalid' }
+        default: { $ref: '#/components/responses/Problem' }
   /api/v1/access/me:
     get:
       operationId: describeCaller

@@ -4,6 +4,7 @@
  */
 
 import { render } from 'preact';
+import * as provider from './api/provider.js';
 import { me, resume } from './api/session.js';
 import { Frame, restoreTheme } from './frame/frame.js';
 import { html } from './ui/html.js';
@@ -15,14 +16,14 @@ const show = view => render(view, document.getElementById('console'));
 const showFrame = () => show(html`<${Frame} onSignIn=${showSignIn} />`);
 
 async function showSignIn() {
-  const { SignIn } = await import('./frame/sign-in.js');
-  show(html`<${SignIn} onDone=${showFrame} />`);
+  const [{ SignIn }, offered] = await Promise.all([import('./frame/sign-in.js'), provider.find()]);
+  show(html`<${SignIn} provider=${offered} failure=${provider.takeFailure()} onDone=${showFrame} />`);
 }
 
 async function start() {
   try {
     await resume();
-    await (me ? showFrame() : showSignIn());
+    await (me && (me.name || !provider.hasFailure()) ? showFrame() : showSignIn());
   } catch (problem) {
     show(html`<main><${Empty} title="Waiting for the node">${problem.message}<//></main>`);
     setTimeout(start, RETRY_MILLIS);

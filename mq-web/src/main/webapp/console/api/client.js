@@ -18,7 +18,10 @@ class Problem extends Error {
 
 let caller = { authorization: undefined, onRefused() {} };
 
-/** Has all further requests carry this header. `onRefused` is called when it is not good any more. */
+/**
+ * Has all further requests carry this header, or the one that this function resolves to. `onRefused` is called with
+ * the problem when it is not good any more.
+ */
 export function authorize(authorization, onRefused) {
   caller = { authorization, onRefused };
 }
@@ -41,6 +44,7 @@ export const urlOf = target => new URL(`api/v1/${target}`, location.origin + new
 
 /** Resolves to the response where it is a success, and rejects with a {@link Problem} where not. */
 export async function request(method, target, { body, headers, signal, authorization = caller.authorization } = {}) {
+  const credentials = typeof authorization === 'function' ? await authorization() : authorization;
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), TIMEOUT_MILLIS);
   const response = await fetch(urlOf(target), {
@@ -48,7 +52,7 @@ export async function request(method, target, { body, headers, signal, authoriza
     headers: {
       'Accept': 'application/json, */*;q=0.1',
       'X-Requested-With': 'mq-console',
-      ...(authorization && { Authorization: authorization }),
+      ...(credentials && { Authorization: credentials }),
       ...(body && { 'Content-Type': 'application/json' }),
       ...headers,
     },
@@ -63,12 +67,13 @@ export async function request(method, target, { body, headers, signal, authoriza
     return response;
   }
   const { status } = response;
-  if (status === 401 && authorization === caller.authorization) {
-    caller.onRefused();
-  }
   // What a proxy answers is no JSON.
-  const problem = await response.json().catch(() => ({}));
-  throw new Problem({ detail: `the request was answered with status ${status}`, ...problem, status });
+  const answer = await response.json().catch(() => ({}));
+  const problem = new Problem({ detail: `the request was answered with status ${status}`, ...answer, status });
+  if (status === 401 && authorization === caller.authorization) {
+    caller.onRefused(problem);
+  }
+  throw problem;
 }
 
 async function json(method, target, options) {

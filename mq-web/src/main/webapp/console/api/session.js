@@ -1,6 +1,7 @@
 /** Who uses the console. It sets no cookie, so a browser has nothing to add to the requests of other sites. */
 
 import { api, authorize, path } from './client.js';
+import * as provider from './provider.js';
 
 const STORED = `mq.session:${location.pathname}`;
 const TOKEN = { label: 'console', expiresIn: '12h', session: true };
@@ -28,20 +29,42 @@ function leave() {
   location.reload();
 }
 
-async function enter(authorization) {
+let isSigningOut = false;
+
+/** While this tab signs out, a reload would keep it from reaching the provider's sign-out page. */
+function leaveProvider(problem) {
+  if (isSigningOut) {
+    return;
+  }
+  if (problem) {
+    provider.abandon(problem);
+  }
+  location.reload();
+}
+
+async function enter(authorization, onRefused = leave) {
   me = { ...await api.get('access/me', { authorization }), canSignOut: Boolean(authorization) };
-  authorize(authorization, leave);
+  authorize(authorization, onRefused);
 }
 
 /** Goes on as before, or as whoever the node takes the browser for. Leaves `me` undefined where one has to sign in. */
 export async function resume() {
+  if (await provider.finish()) {
+    forget();
+  }
+  const { authorization } = stored();
+  const ofProvider = !authorization && provider.authorization(leaveProvider);
   try {
-    await enter(stored().authorization);
+    await (ofProvider ? enter(ofProvider, leaveProvider) : enter(authorization));
   } catch (problem) {
-    if (problem.status !== 401) {
+    // The sign-in page must be reachable while the provider is down.
+    if (problem.status !== 401 && !(ofProvider && problem.reason === 'BROKER_BUSY')) {
       throw problem;
     }
     forget();
+    if (ofProvider) {
+      provider.abandon(problem);
+    }
   }
 }
 
@@ -99,5 +122,11 @@ export async function signOut() {
     const signal = AbortSignal.timeout(TOKEN_PATIENCE_MILLIS);
     await Promise.allSettled([api.delete(path`access/tokens/${tokenId}`, { signal })]);
   }
-  leave();
+  isSigningOut = true;
+  const page = await provider.end();
+  if (page) {
+    location.assign(page);
+  } else {
+    leave();
+  }
 }

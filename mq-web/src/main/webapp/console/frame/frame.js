@@ -52,9 +52,21 @@ export function Frame({ onSignIn }) {
       </header>
       <main ref=${main} tabindex="-1">
         <${Warning} />
+        <${NoRights} />
         <${Page} key=${name} name=${name} segments=${segments} query=${query} />
       </main>
     </div>`;
+}
+
+/** Says why the pages are empty for a user who may do nothing. */
+function NoRights() {
+  if (!me.name || [me.may.cluster, me.may.topic, me.may.group].some(operations => operations.length > 0)) {
+    return null;
+  }
+  const advice = me.unmappedRoles?.length > 0
+    ? `Your provider's roles (${me.unmappedRoles.join(', ')}) grant nothing until mq.access.jwt.roles maps them`
+    : 'Ask an administrator for a role';
+  return html`<${Notice} text="You are signed in, but may not do anything yet. ${advice}" />`;
 }
 
 /** Shows the warning of a response until the address changes. */

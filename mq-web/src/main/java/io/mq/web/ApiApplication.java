@@ -19,6 +19,7 @@ import io.mq.web.resource.QueueResource;
 import io.mq.web.resource.RepeatingResource;
 import io.mq.web.resource.ScheduleResource;
 import io.mq.web.resource.SearchResource;
+import io.mq.web.resource.SignInResource;
 import io.mq.web.resource.SnapshotsResource;
 import io.mq.web.resource.TailResource;
 import io.mq.web.resource.TopicsResource;
@@ -59,6 +60,7 @@ public class ApiApplication extends Application {
                 SnapshotsResource.class,
                 TransactionsResource.class,
                 AccessResource.class,
+                SignInResource.class,
                 AccessText.class,
                 ForwardedResource.class,
                 ForwardingFilter.class);

@@ -46,7 +46,14 @@ public final class AccessMatrix {
             "GET /api/v1/client-connections",
             "GET /api/v1/client-connections/{id}");
 
-    private static final Set<String> FOR_PROBES = Set.of("GET /api/v1/health");
+    /** The status that everyone gets from the operations that need no credentials. Those with a body get an empty one. */
+    private static final Map<String, Integer> FOR_ANYONE = Map.of(
+            "GET /api/v1/health", 200,
+            "GET /api/v1/access/sign-in", 200,
+            "POST /api/v1/access/sign-in/begin", 400,
+            "POST /api/v1/access/sign-in/redeem", 400,
+            "POST /api/v1/access/sign-in/renew", 400,
+            "POST /api/v1/access/sign-in/end", 400);
 
     /** The request body for each operation that needs one. A missing entry fails the test. */
     private static final Map<String, String> BODIES = Map.ofEntries(
@@ -74,6 +81,10 @@ public final class AccessMatrix {
             Map.entry("POST /api/v1/topics/{topic}/groups/{group}/discard", "{}"),
             Map.entry("PATCH /api/v1/topics/{topic}/groups/{group}/messages/{partition}/{offset}", "{'payload': ''}"),
             Map.entry("PUT /api/v1/cluster/shards/{shard}/leader", "{'nodeId': 'x'}"),
+            Map.entry("POST /api/v1/access/sign-in/begin", "{}"),
+            Map.entry("POST /api/v1/access/sign-in/redeem", "{}"),
+            Map.entry("POST /api/v1/access/sign-in/renew", "{}"),
+            Map.entry("POST /api/v1/access/sign-in/end", "{}"),
             Map.entry("POST /api/v1/access/users", "{'name': 'new'}"),
             Map.entry("PATCH /api/v1/access/users/{name}", "{'roles': []}"),
             Map.entry("POST /api/v1/access/rules", "{'role': 'r', 'operations': 'all', 'resource': 'topic:x'}"),
@@ -113,17 +124,18 @@ public final class AccessMatrix {
      */
     public void assertPermissions(String operation, List<String> invalid, String stranger, String admin)
             throws Exception {
-        boolean isProbe = FOR_PROBES.contains(operation);
         assertThat(ask(operation, null).statusCode())
                 .as("%s without credentials", operation)
-                .isEqualTo(isProbe ? 200 : 401);
+                .isEqualTo(FOR_ANYONE.getOrDefault(operation, 401));
         for (String credentials : invalid) {
             assertThat(ask(operation, credentials).statusCode())
                     .as("%s with %s", operation, credentials)
                     .isEqualTo(401);
         }
         var unpermitted = assertThat(ask(operation, stranger).statusCode()).as("%s without permission", operation);
-        if (isProbe || FOR_EVERY_USER.contains(operation)) {
+        if (FOR_ANYONE.containsKey(operation)) {
+            unpermitted.isEqualTo(FOR_ANYONE.get(operation));
+        } else if (FOR_EVERY_USER.contains(operation)) {
             unpermitted.isBetween(200, 299);
         } else {
             unpermitted.isEqualTo(FOR_OWNERS.contains(operation) ? 404 : 403);
@@ -140,14 +152,14 @@ public final class AccessMatrix {
      * @param lockedOut a user who is denied everything
      */
     void assertRestrictions(String operation, String narrowToken, String lockedOut) throws Exception {
-        boolean isOpen = FOR_PROBES.contains(operation)
-                || (FOR_EVERY_USER.contains(operation) && !operation.endsWith("/tokens"));
+        boolean isOpen = FOR_EVERY_USER.contains(operation) && !operation.endsWith("/tokens");
+        int otherwise = FOR_ANYONE.getOrDefault(operation, 403);
         assertThat(ask(operation, lockedOut).statusCode())
                 .as("%s when locked out", operation)
-                .isEqualTo(isOpen ? 200 : 403);
+                .isEqualTo(isOpen ? 200 : otherwise);
         assertThat(ask(operation, narrowToken).statusCode())
                 .as("%s with a narrow token", operation)
-                .isIn(isOpen || FOR_CLUSTER_VIEWERS.contains(operation) ? List.of(200, 404) : List.of(403));
+                .isIn(isOpen || FOR_CLUSTER_VIEWERS.contains(operation) ? List.of(200, 404) : List.of(otherwise));
     }
 
     HttpResponse<String> ask(String operation, String authorization) throws Exception {

@@ -17,6 +17,7 @@ import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.ExternalUsers;
+import io.mq.core.session.auth.SignInProvider;
 import io.mq.core.tls.NodeTls;
 import io.mq.web.filter.AnonymousAccess;
 import io.mq.web.filter.FrontFilter;
@@ -156,6 +157,7 @@ public final class WebFixture implements AutoCloseable {
                 bind(broker).to(Broker.class);
                 bind(configuration).to(Configuration.class);
                 bind(NodeTls.NONE).to(NodeTls.class);
+                bind(SignInProvider.NONE).to(SignInProvider.class);
                 bind(metrics).to(PrometheusRegistry.class);
                 bind(LongTimeoutForwarderBean.class).to(HttpForwarderBean.class).in(Singleton.class);
                 bind(WebFixture.this).to(WebFixture.class);

@@ -45,7 +45,7 @@ public final class SharedRules {
     /** The classes that limit one request's size, or a queue that empties within seconds whatever clients do. */
     private static final String HAS_NO_LASTING_LIMIT =
             ".*\\.(Limits|JournalErrors|ProposalOutcome|ClusterAdministrator|FetchMemory"
-                    + "|LoginThrottle|PasswordChecks|HttpAuthenticator|ProviderKeys|AuditFile"
+                    + "|LoginThrottle|PasswordChecks|HttpAuthenticator|ProviderKeys|CodeFlow|AuditFile"
                     + "|Forwarding|HttpForwarder|HttpLimit|OlderConnections)(\\$.*)?";
 
     public static final ArchRule LIMITS_REPORT_THEMSELVES = noClasses()

@@ -10,10 +10,12 @@ import picocli.CommandLine.Model.CommandSpec;
 /** Lists the operations that the command line lacks, so that none is left out by accident. */
 class OperationCoverageTest {
 
-    private static final String MISSING = "PEEK FETCH_RAW COMMIT_OFFSET DESCRIBE_NODE HISTORY EVENTS PING PING_STREAM";
+    private static final String MISSING =
+            "PEEK FETCH_RAW COMMIT_OFFSET DESCRIBE_NODE HISTORY EVENTS PING PING_STREAM DESCRIBE_SIGN_IN";
 
     /** Commands do the same through other operations. */
-    private static final String REPLACED = "PUBLISH_BATCH SUBSCRIBE RECEIVE SETTLE FETCH_OFFSETS HEALTH PLAN";
+    private static final String REPLACED =
+            "PUBLISH_BATCH SUBSCRIBE RECEIVE SETTLE FETCH_OFFSETS HEALTH PLAN SIGN_IN_BROWSER";
 
     /** The parts of transactions and of Jakarta Messaging that applications call. */
     private static final String ONLY_FOR_APPLICATIONS = """

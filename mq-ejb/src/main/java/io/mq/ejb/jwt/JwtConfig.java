@@ -2,43 +2,63 @@ package io.mq.ejb.jwt;
 
 import io.mq.core.config.Configuration;
 import io.mq.core.config.JwtSettings;
-import io.mq.core.config.Setting;
+import io.mq.core.config.RoleMapping;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * The JWT settings: the location of the signing keys, the required issuer and audience, and the claims that hold the
- * user and the roles.
+ * The values of {@link JwtSettings}.
+ *
+ * @param keys empty if the keys and the provider's endpoints are found by discovery
  */
-record JwtConfig(URI keys, String issuer, String audience, String userClaim, String rolesClaim) {
+record JwtConfig(
+        Optional<URI> keys,
+        String issuer,
+        String clientId,
+        List<String> scopes,
+        String audience,
+        String userClaim,
+        String rolesClaim,
+        RoleMapping roles) {
 
     /**
      * Reads the JWT settings. Returns empty if JWT authentication is not configured.
      *
-     * @throws StartupException if the issuer or audience is missing, since tokens for other services would then be
-     *     accepted
+     * @throws StartupException if the issuer is missing, or if discovery needs it and it is no suitable URL
      */
     static Optional<JwtConfig> from(Configuration configuration) {
-        return configuration
-                .get(JwtSettings.KEYS)
-                .map(keys -> new JwtConfig(
-                        keys,
-                        required(configuration, JwtSettings.ISSUER),
-                        required(configuration, JwtSettings.AUDIENCE),
-                        configuration.get(JwtSettings.USER_CLAIM),
-                        configuration.get(JwtSettings.ROLES_CLAIM)));
+        Optional<URI> keys = configuration.get(JwtSettings.KEYS);
+        String issuer = configuration.get(JwtSettings.ISSUER);
+        RoleMapping roles = configuration.get(JwtSettings.ROLES);
+        if (issuer.isEmpty()) {
+            if (keys.isEmpty() && roles.byProviderRole().isEmpty()) {
+                return Optional.empty();
+            }
+            throw bad("%s is missing: it is required with %s, to identify the provider's tokens"
+                    .formatted(
+                            JwtSettings.ISSUER.key(), (keys.isPresent() ? JwtSettings.KEYS : JwtSettings.ROLES).key()));
+        }
+        if (keys.isEmpty() && !Discovery.isPossible(issuer)) {
+            throw bad("%s=%s is not an https URL without a query; use the iss claim of the provider's tokens, or set %s"
+                    .formatted(JwtSettings.ISSUER.key(), issuer, JwtSettings.KEYS.key()));
+        }
+        String clientId = configuration.get(JwtSettings.CLIENT_ID);
+        String audience = configuration.get(JwtSettings.AUDIENCE);
+        return Optional.of(new JwtConfig(
+                keys,
+                issuer,
+                clientId,
+                configuration.get(JwtSettings.SCOPES),
+                audience.isEmpty() ? clientId : audience,
+                configuration.get(JwtSettings.USER_CLAIM),
+                configuration.get(JwtSettings.ROLES_CLAIM),
+                roles));
     }
 
-    private static String required(Configuration configuration, Setting<String> setting) {
-        String text = configuration.get(setting);
-        if (text.isEmpty()) {
-            throw new StartupException(
-                    StartupFailure.BAD_CONFIGURATION,
-                    "%s is missing: it is required with %s, to identify the tokens that are issued for mq"
-                            .formatted(setting.key(), JwtSettings.KEYS.key()));
-        }
-        return text;
+    private static StartupException bad(String text) {
+        return new StartupException(StartupFailure.BAD_CONFIGURATION, text);
     }
 }

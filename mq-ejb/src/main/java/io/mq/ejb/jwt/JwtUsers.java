@@ -1,14 +1,18 @@
 package io.mq.ejb.jwt;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jwt.JWT;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.mq.core.access.Subject;
 import io.mq.core.config.Configuration;
+import io.mq.core.config.JwtSettings;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.session.auth.Identity;
+import io.mq.core.session.auth.SignInProvider;
+import io.mq.core.tls.ProviderTrust;
 import java.io.Closeable;
 import java.text.ParseException;
 import java.time.Duration;
@@ -22,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Authenticates users by JWTs (RFC 7519) from an identity provider. A token supplies the user's name, roles and expiry
@@ -36,24 +40,54 @@ public final class JwtUsers implements ExternalUsers, Closeable {
     private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(30);
 
     /**
-     * The timeout for loading the provider's key set. It is short, because calls whose token is signed with an unknown
+     * The timeout for a response of the provider. It is short, because calls whose token is signed with an unknown
      * key wait for the load.
      */
-    private static final Duration KEYS_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration PROVIDER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration KEYS_RELOAD_INTERVAL = Duration.ofSeconds(2);
 
     private final JwtConfig config;
+    private final ProviderHttp http;
     private final ProviderKeys keys;
+    private final SignInProvider provider;
     private final ExternalUsers passwords;
     private final InstantSource clock;
 
-    /** @param keys closed when this object is closed */
-    JwtUsers(JwtConfig config, ProviderKeys keys, ExternalUsers passwords, InstantSource clock) {
+    private JwtUsers(
+            JwtConfig config,
+            ProviderHttp http,
+            Duration reloadInterval,
+            ExternalUsers passwords,
+            InstantSource clock) {
         this.config = config;
-        this.keys = keys;
+        this.http = http;
         this.passwords = passwords;
         this.clock = clock;
+        if (config.keys().isPresent()) {
+            keys = ProviderKeys.start(
+                    JwtSettings.KEYS.key(), config.keys().get(), http, http.timeout(), reloadInterval);
+            provider = SignInProvider.NONE;
+        } else {
+            Discovery discovery = new Discovery(config.issuer(), http);
+            keys = ProviderKeys.start(
+                    JwtSettings.ISSUER.key(), discovery.document(), discovery, http.timeout(), reloadInterval);
+            provider = new CodeFlow(config, discovery, keys, http, this::hasValidClaims);
+        }
+    }
+
+    /**
+     * Starts loading the provider's keys in the background.
+     *
+     * @param http closed when this object is closed
+     */
+    static JwtUsers start(
+            JwtConfig config,
+            ProviderHttp http,
+            Duration reloadInterval,
+            ExternalUsers passwords,
+            InstantSource clock) {
+        return new JwtUsers(config, http, reloadInterval, passwords, clock);
     }
 
     /**
@@ -63,11 +97,20 @@ public final class JwtUsers implements ExternalUsers, Closeable {
      */
     public static Optional<JwtUsers> from(Configuration configuration, ExternalUsers passwords) {
         return JwtConfig.from(configuration)
-                .map(config -> new JwtUsers(
+                .map(config -> start(
                         config,
-                        ProviderKeys.start(config.keys(), KEYS_TIMEOUT, KEYS_RELOAD_INTERVAL),
+                        new ProviderHttp(ProviderTrust.from(configuration), PROVIDER_TIMEOUT),
+                        KEYS_RELOAD_INTERVAL,
                         passwords,
                         InstantSource.system()));
+    }
+
+    public SignInProvider provider() {
+        return provider;
+    }
+
+    ProviderKeys keys() {
+        return keys;
     }
 
     /** Returns descriptions of the problems that may prevent authentication, or an empty list. */
@@ -145,7 +188,20 @@ public final class JwtUsers implements ExternalUsers, Closeable {
         if (!now.isBefore(end)) {
             throw refused("has expired; sign in again for a new one");
         }
-        return Identity.ofName(user(claims), roles(claims), end);
+        List<String> providerRoles = providerRoles(claims);
+        Set<String> granted = providerRoles.stream()
+                .flatMap(role -> config.roles().rolesOf(role).stream())
+                .collect(Collectors.toSet());
+        return Identity.ofName(user(claims), granted, validRoleNames(providerRoles), end);
+    }
+
+    /** Does not check the signature. */
+    private boolean hasValidClaims(JWT jwt) {
+        try {
+            return identity(jwt.getJWTClaimsSet()) != null;
+        } catch (BrokerException | ParseException e) {
+            return false;
+        }
     }
 
     private String user(JWTClaimsSet claims) {
@@ -159,14 +215,24 @@ public final class JwtUsers implements ExternalUsers, Closeable {
         }
     }
 
-    /** Returns the roles in the token, ignoring names that are not valid role names in mq. */
-    private Set<String> roles(JWTClaimsSet claims) {
+    /** A string holds one role if it is mapped as a whole, because some providers write a single group that way. */
+    private List<String> providerRoles(JWTClaimsSet claims) {
         Object found = claim(claims.getClaims(), config.rolesClaim());
-        Stream<?> names = found instanceof Collection<?> list
+        if (found instanceof String text) {
+            return config.roles().rolesOf(text).isEmpty() ? List.of(text.trim().split("\\s+")) : List.of(text);
+        }
+        return found instanceof Collection<?> list
                 ? list.stream()
-                : found instanceof String words ? Stream.of(words.trim().split("\\s+")) : Stream.empty();
+                        .filter(String.class::isInstance)
+                        .map(String.class::cast)
+                        .toList()
+                : List.of();
+    }
+
+    /** Returns the names that a deny rule can refer to. */
+    private static Set<String> validRoleNames(List<String> names) {
         Set<String> roles = new LinkedHashSet<>();
-        names.filter(String.class::isInstance).map(String.class::cast).forEach(name -> {
+        names.forEach(name -> {
             try {
                 roles.add(Subject.requireValidName("role", name));
             } catch (BrokerException e) {
@@ -205,5 +271,6 @@ public final class JwtUsers implements ExternalUsers, Closeable {
     @Override
     public void close() {
         keys.close();
+        http.close();
     }
 }

@@ -7,6 +7,7 @@ import com.nimbusds.jose.jwk.source.JWKSetSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.jwk.source.RateLimitReachedException;
 import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jose.util.ResourceRetriever;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.io.Closeable;
@@ -46,6 +47,7 @@ final class ProviderKeys implements Closeable {
 
     private static final Duration BUSY_RETRY = Duration.ofSeconds(1);
 
+    private final String setting;
     private final URI uri;
     private final Duration reloadInterval;
     private final JWKSetSource<SecurityContext> source;
@@ -54,8 +56,6 @@ final class ProviderKeys implements Closeable {
         created.setDaemon(true);
         return created;
     });
-
-    private final KeySetRetriever retriever;
 
     /**
      * The callers waiting for a reload. Guarded by {@code this}. Invariant: if non-empty, a reload is scheduled or
@@ -68,10 +68,12 @@ final class ProviderKeys implements Closeable {
     /** Describes the failure of the last load. Empty if that load succeeded. */
     private volatile List<String> problems = List.of();
 
-    private ProviderKeys(URI uri, Duration timeout, Duration reloadInterval) throws MalformedURLException {
+    private ProviderKeys(
+            String setting, URI uri, ResourceRetriever retriever, Duration timeout, Duration reloadInterval)
+            throws MalformedURLException {
+        this.setting = setting;
         this.uri = uri;
         this.reloadInterval = reloadInterval;
-        this.retriever = new KeySetRetriever(timeout);
         JWKSourceBuilder<SecurityContext> builder = JWKSourceBuilder.create(uri.toURL(), retriever);
         this.source = ((JWKSetBasedJWKSource<SecurityContext>) builder.refreshAheadCache(false)
                         .cache(CACHE_TIME.toMillis(), timeout.toMillis())
@@ -84,12 +86,14 @@ final class ProviderKeys implements Closeable {
     /**
      * Starts polling the provider for its keys.
      *
+     * @param setting the key of the setting that the URI comes from
      * @param timeout the timeout for one response from the provider
      * @param reloadInterval limits how often tokens with unknown keys can trigger a reload: at most twice per interval
      */
-    static ProviderKeys start(URI uri, Duration timeout, Duration reloadInterval) {
+    static ProviderKeys start(
+            String setting, URI uri, ResourceRetriever retriever, Duration timeout, Duration reloadInterval) {
         try {
-            ProviderKeys started = new ProviderKeys(uri, timeout, reloadInterval);
+            ProviderKeys started = new ProviderKeys(setting, uri, retriever, timeout, reloadInterval);
             var unused = started.thread.scheduleWithFixedDelay(
                     started::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             return started;
@@ -159,21 +163,20 @@ final class ProviderKeys implements Closeable {
             return;
         }
         String problem =
-                "mq.access.jwt.keys: cannot load a JWK set from %s (%s); the previously loaded keys stay in use"
-                        .formatted(uri, failure.getMessage());
+                "%s: cannot load a JWK set from %s (%s); the previously loaded keys stay in use, and the node keeps trying"
+                        .formatted(setting, uri, failure.getMessage());
         if (problems.isEmpty()) {
             LOG.log(Level.WARNING, problem);
         }
         problems = List.of(problem);
     }
 
-    private static BrokerException busy(String cause) {
+    static BrokerException busy(String cause) {
         return BrokerException.of(Reason.BROKER_BUSY, cause + "; try again").retryAfter(BUSY_RETRY);
     }
 
     @Override
     public void close() {
         thread.shutdownNow();
-        retriever.close();
     }
 }

@@ -1,2 +1,2 @@
-/** Single sign-on: authenticates users by JWTs from an identity provider. */
+/** Single sign-on: signs browsers in at an identity provider, and authenticates users by its JWTs. */
 package io.mq.ejb.jwt;

@@ -26,6 +26,7 @@ import io.mq.core.error.StartupReport;
 import io.mq.core.file.NioDisk;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.ExternalUsers;
+import io.mq.core.session.auth.SignInProvider;
 import io.mq.core.tls.NodeTls;
 import io.mq.ejb.derby.DerbyCheckpointStore;
 import io.mq.ejb.jwt.JwtUsers;
@@ -213,6 +214,11 @@ public class BrokerBean {
     @Produces
     public Sessions sessions() {
         return services.sessions();
+    }
+
+    @Produces
+    public SignInProvider signInProvider() {
+        return singleSignOn.map(JwtUsers::provider).orElse(SignInProvider.NONE);
     }
 
     @Produces

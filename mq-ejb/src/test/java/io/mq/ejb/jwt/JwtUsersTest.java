@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.Caller;
+import io.mq.core.config.RoleMapping;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -91,14 +93,25 @@ class JwtUsersTest {
         if (users != null) {
             users.close();
         }
-        ProviderKeys source = ProviderKeys.start(keys, LOAD_TIMEOUT, Duration.ofMillis(50));
-        users = new JwtUsers(
-                new JwtConfig(keys, "https://sso", "mq", "preferred_username", rolesClaim),
-                source,
+        RoleMapping roles = RoleMapping.parse("""
+                publisher=publisher, consumer=consumer, read:orders=read:orders, viewer=viewer, shop=shop,
+                "cn=mq,ou=groups"=operator, Shop Team=shop, Shop Team=viewer""");
+        users = JwtUsers.start(
+                new JwtConfig(
+                        Optional.of(keys),
+                        "https://sso",
+                        "mq",
+                        List.of("openid"),
+                        "mq",
+                        "preferred_username",
+                        rolesClaim,
+                        roles),
+                new ProviderHttp(Optional.empty(), LOAD_TIMEOUT),
+                Duration.ofMillis(50),
                 ExternalUsers.NONE,
                 () -> NOW);
         await().atMost(LOAD_TIMEOUT.multipliedBy(3))
-                .until(() -> !source.current().keys().isEmpty());
+                .until(() -> !users.keys().current().keys().isEmpty());
     }
 
     @AfterEach
@@ -161,6 +174,27 @@ class JwtUsersTest {
 
         assertThat(caller.name()).isEqualTo("zoë");
         assertThat(caller.roles()).containsExactlyInAnyOrder("publisher", "consumer", "read:orders");
+    }
+
+    @Test
+    void onlyMappedRolesGrantButAllAttractDenyRules() throws Exception {
+        List<String> roles = List.of("admin", "Shop Team", "cn=mq,ou=groups");
+        Caller caller = caller(token(rsa, claims -> claims.setClaim("realm_access", Map.of("roles", roles))));
+
+        assertThat(caller.roles()).containsExactlyInAnyOrder("shop", "viewer", "operator");
+        assertThat(caller.denyOnlyRoles()).containsExactlyInAnyOrder("admin", "Shop Team");
+    }
+
+    @Test
+    void stringOfRolesHasWordsUnlessItIsMappedAsAWhole() throws Exception {
+        use(file.toUri(), "roles");
+
+        assertThat(caller(token(rsa, claims -> claims.setClaim("roles", "admin viewer")))
+                        .roles())
+                .containsExactly("viewer");
+        assertThat(caller(token(rsa, claims -> claims.setClaim("roles", "Shop Team")))
+                        .roles())
+                .containsExactlyInAnyOrder("shop", "viewer");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.mq.web.console.ConsolePage;
 import io.mq.web.forward.HttpForwarder;
 import io.mq.web.request.BasePaths;
 import io.mq.web.request.OriginAttribute;
+import io.mq.web.resource.SignInResource;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -102,7 +103,7 @@ public class HttpAuthenticator {
     }
 
     private Session authenticate(HttpServletRequest request) {
-        if (isProbe(request) && request.getHeader("Authorization") == null) {
+        if ((isProbe(request) || SignInResource.serves(request)) && request.getHeader("Authorization") == null) {
             return sessions.ofProbe();
         }
         try {

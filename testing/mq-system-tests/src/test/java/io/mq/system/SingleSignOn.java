@@ -15,30 +15,44 @@ import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
 
 /** Issues JWTs that are signed with a test key. This class uses a different JWT library than the server does. */
-final class SingleSignOn {
+public final class SingleSignOn {
 
-    private static final String ISSUER = "https://sso.invalid";
     private static final String AUDIENCE = "mq";
 
+    private final String issuer;
     private final PublicJsonWebKey key;
 
     SingleSignOn() throws JoseException {
+        this("https://sso.invalid");
+    }
+
+    public SingleSignOn(String issuer) throws JoseException {
+        this.issuer = issuer;
         key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
         key.setKeyId("key");
     }
 
-    /** Writes the public key to the file, and returns the settings that make a server accept this issuer's tokens. */
-    Map<String, String> publishTo(Path file) throws IOException {
-        Files.writeString(file, new JsonWebKeySet(key).toJson(OutputControlLevel.PUBLIC_ONLY));
-        return Map.of(
-                "mq.access.jwt.keys", file.toString(),
-                "mq.access.jwt.issuer", ISSUER,
-                "mq.access.jwt.audience", AUDIENCE);
+    public String publicKeys() {
+        return new JsonWebKeySet(key).toJson(OutputControlLevel.PUBLIC_ONLY);
     }
 
-    String token(String user, String... roles) throws JoseException {
+    /** Writes the public key to the file, and returns the settings that make a server accept this issuer's tokens. */
+    Map<String, String> publishTo(Path file) throws IOException {
+        Files.writeString(file, publicKeys());
+        return Map.of(
+                "mq.access.jwt.keys",
+                file.toString(),
+                "mq.access.jwt.issuer",
+                issuer,
+                "mq.access.jwt.roles",
+                "viewer=viewer",
+                "mq.access.jwt.audience",
+                AUDIENCE);
+    }
+
+    public String token(String user, String... roles) throws JoseException {
         JwtClaims claims = new JwtClaims();
-        claims.setIssuer(ISSUER);
+        claims.setIssuer(issuer);
         claims.setAudience(AUDIENCE);
         claims.setSubject(user);
         claims.setStringListClaim("roles", roles);

@@ -155,6 +155,13 @@ public enum ApiOperation {
     DESCRIBE_SNAPSHOT_JOB(rest(CATALOG, "GET snapshots/jobs/{id}")),
 
     // Access control
+    DESCRIBE_SIGN_IN(rest(LOCAL, "GET access/sign-in")),
+    SIGN_IN_BROWSER(rest(
+            LOCAL,
+            "POST access/sign-in/begin",
+            "POST access/sign-in/redeem",
+            "POST access/sign-in/renew",
+            "POST access/sign-in/end")),
     DESCRIBE_CALLER(adminRpc("DescribeCaller", ANY_USER), rest(LOCAL, "GET access/me")),
     LIST_USERS(adminRpc("ListUsers", BY_SESSION), rest(LOCAL, "GET access/users")),
     CREATE_USER(adminRpc("CreateUser", BY_SESSION), rest(LOCAL, "POST access/users")),

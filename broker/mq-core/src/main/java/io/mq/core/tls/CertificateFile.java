@@ -52,6 +52,11 @@ record CertificateFile(
         return ofPkcs12(file, bytes, password.get());
     }
 
+    /** Opens a file for which no setting names a password. */
+    static CertificateFile openPem(SettingFile file) {
+        return ofPem(file, ConfigText.decode(file.bytes()), Optional.empty());
+    }
+
     private static CertificateFile ofPem(SettingFile file, String text, Optional<SettingFile> password) {
         try {
             List<PemBlock> blocks = PemBlock.allIn(text);

@@ -15,6 +15,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebDriverException;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
@@ -79,6 +80,25 @@ final class Browser implements AutoCloseable {
     Browser reload() {
         driver.navigate().refresh();
         return this;
+    }
+
+    Browser clearCookies() {
+        driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
+        return this;
+    }
+
+    /** Runs steps in a new tab, then further steps in this tab, and closes the new one. */
+    void inNewTab(Runnable there, Runnable backHere) {
+        String here = driver.getWindowHandle();
+        String other = driver.switchTo().newWindow(WindowType.TAB).getWindowHandle();
+        try {
+            there.run();
+            driver.switchTo().window(here);
+            backHere.run();
+        } finally {
+            driver.switchTo().window(other).close();
+            driver.switchTo().window(here);
+        }
     }
 
     void downloadTo(Path directory) {

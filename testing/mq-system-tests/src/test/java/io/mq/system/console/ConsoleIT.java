@@ -52,6 +52,7 @@ class ConsoleIT {
     @TempDir
     private static Path directory;
 
+    private static MockSignInProvider provider;
     private static ServerProcess server;
     private static Login admin;
     private static Api api;
@@ -59,8 +60,10 @@ class ConsoleIT {
     private static Browser browser;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() throws Exception {
+        provider = new MockSignInProvider();
         ServerOptions options = ServerOptions.in(directory)
+                .with(provider.settings())
                 .with("mq.limits.message-bytes-max", "8MiB")
                 .with("mq.delivery.stall-warning", "1s")
                 .with("mq.store.url", "file:" + Files.createDirectory(directory.resolve("store")))
@@ -98,6 +101,7 @@ class ConsoleIT {
 
     @AfterAll
     static void stop() {
+        provider.close();
         Optional.ofNullable(server).ifPresent(ServerProcess::close);
         Optional.ofNullable(browser).ifPresent(Browser::close);
     }
@@ -630,6 +634,18 @@ class ConsoleIT {
                 .sees("Refused 127.0.0.1 sign in")
                 .seesNo("Refused vera")
                 .check("access-audit");
+    }
+
+    @Test
+    void peopleSignInAtTheProvider() throws IOException {
+        browser.open("").press("Sign out").sees("Sign in to mq");
+        try {
+            ProviderConsoleChecks.run(browser, server.httpUrl(), provider);
+        } finally {
+            browser.run("localStorage.clear()");
+            browser.reload();
+            signIn("root");
+        }
     }
 
     @Test

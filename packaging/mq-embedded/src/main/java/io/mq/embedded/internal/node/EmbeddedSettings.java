@@ -40,6 +40,7 @@ final class EmbeddedSettings {
         Configuration configuration = ProcessSource.readIsolated(given, DEFAULTS);
         refuseIf(configuration.get(ClusterSettings.ADDR).isPresent(), ClusterSettings.ADDR, "cluster");
         refuseIf(configuration.get(JwtSettings.KEYS).isPresent(), JwtSettings.KEYS, "single sign-on");
+        refuseIf(!configuration.get(JwtSettings.ISSUER).isEmpty(), JwtSettings.ISSUER, "single sign-on");
         refuseIf(S3Config.isSelected(configuration), StoreSettings.URL, "S3 client");
         if (!isTemporary) {
             return configuration;
