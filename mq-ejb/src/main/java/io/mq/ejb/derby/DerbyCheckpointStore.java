@@ -159,8 +159,9 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     private void write(DerbyDatabase.Transaction<Void> changes) throws IOException {
         try {
             boolean hasResidue = database().transact(connection -> {
+                boolean hadPlainTexts = PlaintextEraser.mayHavePlainTexts(connection);
                 changes.run(connection);
-                return PlaintextEraser.review(connection);
+                return PlaintextEraser.review(connection, hadPlainTexts);
             });
             if (hasResidue) {
                 PlaintextEraser.erase(database);

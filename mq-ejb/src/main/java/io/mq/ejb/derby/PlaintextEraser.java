@@ -1,5 +1,9 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.queue.Backlogs;
+import java.util.ArrayList;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.schedule.ScheduleState;
@@ -19,10 +23,12 @@ import java.util.stream.Stream;
 
 /**
  * Erases unencrypted messages from the database's files after encryption has been enabled. Prepared transactions and
- * schedules put messages into the checkpoint, and Derby keeps the bytes of a deleted row in its free pages and its log.
+ * schedules put messages into the checkpoint, groups put failure reasons and offset metadata there, and Derby keeps the
+ * bytes of a deleted row in its free pages and its log.
  *
  * <p>The table {@code plaintext_residue} has a row from the first save of an unencrypted message until the erasure is
- * complete. So the next save repeats an erasure that a crash has interrupted.
+ * complete. So the next save repeats an erasure that a crash has interrupted. For the texts of groups, the row is added
+ * by the save that records that all of them are encrypted.
  */
 final class PlaintextEraser {
 
@@ -33,8 +39,23 @@ final class PlaintextEraser {
 
     private PlaintextEraser() {}
 
-    /** Runs in the transaction of a save, after its changes. Returns whether {@link #erase} should follow. */
-    static boolean review(Connection connection) throws SQLException {
+    /** Returns whether a checkpoint has been saved, and the shard's texts were not all encrypted in it. */
+    static boolean mayHavePlainTexts(Connection connection) throws SQLException {
+        return hasRow(connection, "checkpoint WHERE applied_index > 0")
+                && (Schema.version(connection) < FeatureLevel.NUMBERS.schemaSince()
+                        || !hasRow(connection, "shard_number WHERE name = '" + TopicKeys.TEXTS_ENCRYPTED + "'"));
+    }
+
+    /**
+     * Runs in the transaction of a save, after its changes. Returns whether {@link #erase} should follow.
+     *
+     * @param hadPlainTexts the result of {@link #mayHavePlainTexts} before the changes
+     */
+    static boolean review(Connection connection, boolean hadPlainTexts) throws SQLException, IOException {
+        boolean hasPlainTextResidue = hadPlainTexts && !mayHavePlainTexts(connection);
+        if (hasPlainTextResidue) {
+            Schema.upgrade(connection, Transactions.ROWS.schemaSince());
+        }
         List<String> tables = tablesWithMessages(connection);
         if (tables.isEmpty()) {
             return false;
@@ -44,22 +65,22 @@ final class PlaintextEraser {
         for (String table : tables) {
             hasPlaintext |= hasRow(connection, table + " WHERE plain_bytes > 0");
         }
-        if (!hasPlaintext) {
-            return hasResidue
-                    && TopicKeys.masterKeyId(
-                                    new CheckpointTable<>(FeatureLevel.NUMBERS).load(connection, StateImage.EMPTY))
-                            .isPresent();
-        }
-        if (!hasResidue) {
+        if (!hasResidue && (hasPlaintext || hasPlainTextResidue)) {
             execute(connection, "INSERT INTO plaintext_residue VALUES (NULL)");
+            hasResidue = true;
         }
-        return false;
+        return hasResidue
+                && !hasPlaintext
+                && TopicKeys.masterKeyId(new CheckpointTable<>(FeatureLevel.NUMBERS).load(connection, StateImage.EMPTY))
+                        .isPresent();
     }
 
     /** Logs a failure instead of throwing it, because the checkpoint is already saved. */
     static void erase(DerbyDatabase database) {
         try {
-            for (String table : database.transact(PlaintextEraser::tablesWithMessages)) {
+            List<String> tables = new ArrayList<>(database.transact(PlaintextEraser::tablesWithMessages));
+            tables.addAll(List.of(nameOf(Backlogs.PAGES), nameOf(GroupOffsets.OFFSETS)));
+            for (String table : tables) {
                 database.transact(connection ->
                         execute(connection, "CALL SYSCS_UTIL.SYSCS_COMPRESS_TABLE('APP', '" + table + "', 1)"));
             }
@@ -78,8 +99,12 @@ final class PlaintextEraser {
         int version = Schema.version(connection);
         return Stream.of(Transactions.ROWS, ScheduleState.DECLARED)
                 .filter(table -> table.schemaSince() <= version)
-                .map(table -> table.name().toUpperCase(Locale.ROOT))
+                .map(PlaintextEraser::nameOf)
                 .toList();
+    }
+
+    private static String nameOf(StateTable<?, ?> table) {
+        return table.name().toUpperCase(Locale.ROOT);
     }
 
     private static int fillLogFile(Connection connection) throws SQLException {

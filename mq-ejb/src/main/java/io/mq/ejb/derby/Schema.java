@@ -1,5 +1,6 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.state.group.GroupOffset;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.StartupException;
@@ -24,10 +25,16 @@ import java.util.Locale;
 final class Schema {
 
     /** The newest schema version. */
-    static final int VERSION = 20;
+    static final int VERSION = 21;
 
     /** The schema version that widens the columns for access entries and topic names. */
     static final int WIDE_COLUMNS = 12;
+
+    /** The schema version that widens the column for the metadata of offsets. */
+    private static final int WIDE_METADATA = 21;
+
+    /** The capacity of that column in older schemas. */
+    private static final int NARROW_METADATA_CHARS_MAX = 1_000_000;
 
     /** The minimum schema version of every database. */
     static final int OLDEST = 5;
@@ -41,6 +48,9 @@ final class Schema {
 
     /** Returns the lowest schema version that can store a row. */
     static <K, V> int versionFor(StateTable<K, V> table, K key, V value) {
+        if (value instanceof GroupOffset offset && offset.metadata().length() > NARROW_METADATA_CHARS_MAX) {
+            return WIDE_METADATA;
+        }
         return Math.max(table.schemaSince(), needsWideColumns(table, key, value) ? WIDE_COLUMNS : OLDEST);
     }
 

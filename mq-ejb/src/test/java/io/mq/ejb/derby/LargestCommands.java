@@ -1,5 +1,7 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.command.encryption.EncryptTextsCommand;
+import io.mq.core.message.EncryptedText;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.Priority;
@@ -605,9 +607,13 @@ final class LargestCommands {
             }
         };
         TopicKey key = KEYRING.create(1, MASTER_KEY_ID);
+        String group = name();
+        String metadata = EncryptedText.encrypt("€".repeat(METADATA_CHARS_MAX), group, PARTITION, key.id(), none);
         add(
                 new UseMasterKeyCommand(MASTER_KEY_ID),
                 new AddTopicKeyCommand(key),
+                new CommitOffsetCommand(group, PARTITION, 2, metadata, NOW),
+                new EncryptTextsCommand(List.of(), List.of(new EncryptTextsCommand.Text(group, PARTITION, 2, metadata))),
                 new EncryptPreparedCommand(
                         "mixed", 1, 0, List.of(EncryptedBatch.encrypt(batch(1), 1, 0, key.id(), none))),
                 // Enabling encryption has completed the partition's first segment.

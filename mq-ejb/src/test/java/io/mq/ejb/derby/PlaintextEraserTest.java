@@ -1,5 +1,12 @@
 package io.mq.ejb.derby;
 
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import io.mq.core.state.encryption.TopicKeys;
+import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.queue.Backlogs;
+import io.mq.core.state.queue.PageKey;
 import static io.mq.core.state.TransactionCommandMix.header;
 import static io.mq.core.state.TransactionCommandMix.publishing;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,6 +68,30 @@ class PlaintextEraserTest {
             }
         }
         return found;
+    }
+
+    @Test
+    void plainReasonsAndMetadataAreErasedOnceAllTextsAreEncrypted() throws IOException {
+        PartitionId log = new PartitionId(1, 0);
+        PageKey page = new PageKey("g", log, 0);
+        GroupOffset plain = new GroupOffset("g", log, 1, SECRET.repeat(5000), Instant.EPOCH);
+        GroupOffset encrypted = new GroupOffset("g", log, 1, "other", Instant.EPOCH);
+        try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
+            store.save(change(FeatureLevel.NUMBERS, Set.of(), Map.of("master_key", 1L)));
+            store.save(change(GroupOffsets.OFFSETS, Set.of(), Map.of(plain.key(), plain)));
+            store.save(change(
+                    Backlogs.PAGES, Set.of(), Map.of(page, ByteBuffer.wrap(SECRET.getBytes(StandardCharsets.UTF_8)))));
+            store.save(change(GroupOffsets.OFFSETS, Set.of(), Map.of(plain.key(), encrypted)));
+            store.save(change(Backlogs.PAGES, Set.of(page), Map.of()));
+            assertThat(filesWithSecret()).isNotEmpty();
+
+            store.save(change(FeatureLevel.NUMBERS, Set.of(), Map.of(TopicKeys.TEXTS_ENCRYPTED, 1L)));
+
+            assertThat(filesWithSecret()).isEmpty();
+        }
+        try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
+            assertThat(store.load().rows(GroupOffsets.OFFSETS)).containsValue(encrypted);
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mq.system;
 
+import io.mq.proto.CommitOffsetRequest;
 import static io.mq.system.ClusterServers.SOON;
 import static io.mq.system.ExpectedStatuses.outage;
 import static io.mq.system.RecordingCall.soon;
@@ -125,6 +126,7 @@ class EncryptionIT {
      * and is then dead-lettered and edited. The other stays scheduled.
      */
     private static void storeQueueMessages(TestClient client) {
+        createTopicWithTexts(client, "texts");
         client.createTopic("jobs", 1);
         TestQueue jobs = new TestQueue(() -> client, "jobs", "workers");
         PublishRequest.Builder job = TestQueue.keyed(MARKER)
@@ -132,7 +134,7 @@ class EncryptionIT {
                 .putHeaders(MARKER, MARKER);
         jobs.publish(job.setDelay(millis(TestQueue.HOUR_MILLIS)));
         jobs.publish(job.setDelay(millis(200)));
-        jobs.work(1, Action.REJECT);
+        jobs.settle(jobs.receive(1), TestQueue.as(Action.REJECT).setReason(MARKER));
         client.calls()
                 .editMessage(EditMessageRequest.newBuilder()
                         .setTopic(jobs.topic())
@@ -142,8 +144,30 @@ class EncryptionIT {
                         .build());
     }
 
+    /** Stores {@code MARKER} as the reason of a parked message, and as the metadata of an offset. */
+    private static void createTopicWithTexts(TestClient client, String topic) {
+        client.createTopic(topic, 1);
+        TestQueue queue = new TestQueue(() -> client, topic, "parking");
+        queue.publish(TestQueue.keyed("key"));
+        queue.settle(queue.receive(1), TestQueue.as(Action.PARK).setReason(MARKER));
+        client.calls()
+                .commitOffset(CommitOffsetRequest.newBuilder()
+                        .setTopic(topic)
+                        .setConsumerGroup("reading")
+                        .setOffset(1)
+                        .setMetadata(MARKER)
+                        .build());
+    }
+
+    private static void assertReasonIsKept(TestClient client, String topic) {
+        assertThat(new TestQueue(() -> client, topic, "parking").explain(0).getReason())
+                .isEqualTo(MARKER);
+    }
+
     private static void assertJobsAreKept(TestClient client) {
         TestQueue jobs = new TestQueue(() -> client, "jobs", "workers");
+        assertReasonIsKept(client, "texts");
+        assertThat(jobs.explain(0).getReason()).isEqualTo(MARKER);
         assertThat(jobs.describeTopic().getScheduled()).isOne();
         ListScheduledRequest scheduled =
                 ListScheduledRequest.newBuilder().setTopic(jobs.topic()).build();
@@ -262,6 +286,7 @@ class EncryptionIT {
                             client.createTopic("secrets", 1);
                             return true;
                         });
+                createTopicWithTexts(client, "older-texts");
             }
             List<String> published = new ArrayList<>();
             for (int i = 0; i < ClusterServers.SIZE; i++) {
@@ -300,7 +325,10 @@ class EncryptionIT {
                 assertThat(soon().ignoreExceptionsMatching(outage(Code.NOT_FOUND))
                                 .until(() -> read(client, published.size()), all -> true))
                         .isEqualTo(published);
-                soon().ignoreExceptionsMatching(outage(Code.NOT_FOUND)).untilAsserted(() -> assertJobsAreKept(client));
+                soon().ignoreExceptionsMatching(outage(Code.NOT_FOUND)).untilAsserted(() -> {
+                    assertJobsAreKept(client);
+                    assertReasonIsKept(client, "older-texts");
+                });
             }
             // A graceful stop might remove plaintext that a kill would leave behind.
             assertThat(soon().ignoreExceptionsInstanceOf(UncheckedIOException.class)
@@ -324,7 +352,7 @@ class EncryptionIT {
     }
 
     /** Creates and shreds a topic with two partitions, so that the topic has encryption keys in both shards. */
-    private void shredAnotherTopic(ServerProcess server) throws IOException {
+    private void shredAnotherTopic(ServerProcess server) throws Exception {
         try (TestClient client = new TestClient(server.grpcAddress())) {
             client.createTopic("doomed", 2);
             for (int partition = 0; partition < 2; partition++) {
@@ -335,6 +363,7 @@ class EncryptionIT {
                                 .setPayload(ByteString.copyFromUtf8(MARKER))
                                 .build());
             }
+            new TestQueue(() -> client, "doomed", "failing").work(2, Action.REJECT);
         }
         ProgramRun run = ProgramRun.in(
                 directory,
@@ -343,6 +372,9 @@ class EncryptionIT {
         assertThat(run.output())
                 .contains("'doomed' is deleted", "(line 1 of the key file)")
                 .doesNotContain("line 2", "still need");
+        try (RestClient rest = new RestClient(server.httpUrl())) {
+            assertThat(rest.get("/api/v1/topics").body()).contains("secrets").doesNotContain("doomed");
+        }
         // Leave only the spare key in the key file. The node that is restarted next then proves that the previous
         // master key is no longer needed.
         Files.writeString(keyFile, SPARE_KEY);

@@ -619,6 +619,13 @@ public final class Backlog {
                 .orElse(Long.MAX_VALUE);
     }
 
+    public synchronized void replacePlainReason(long offset, String reason) {
+        Slot slot = slots.find(offset);
+        if (slot != null && slot.attributes().hasPlainReason()) {
+            slots.setAttributes(slot, slot.attributes().failed(slot.attributes().cause(), reason));
+        }
+    }
+
     // --- views ---
 
     public synchronized long next() {
@@ -735,6 +742,19 @@ public final class Backlog {
                 .limit(max)
                 .map(this::itemOf)
                 .toList();
+    }
+
+    /** Returns the messages with a consumer's failure reason that is not encrypted. */
+    public synchronized List<Item> withPlainReason(int max) {
+        return slots.all()
+                .filter(slot -> slot.attributes().hasPlainReason())
+                .limit(slots.plainReasonChars() == 0 ? 0 : max)
+                .map(this::itemOf)
+                .toList();
+    }
+
+    public synchronized long plainReasonChars() {
+        return slots.plainReasonChars();
     }
 
     public synchronized List<Item> leasedUnder(Predicate<Lease> which) {

@@ -1,5 +1,6 @@
 package io.mq.core.backlog;
 
+import io.mq.core.message.EncryptedText;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
@@ -12,7 +13,7 @@ import java.util.Optional;
  * The optional attributes of a queued message. Most messages have none.
  *
  * @param expiresAt the message's own expiry time. Below feature level 11, it also includes the topic's TTL.
- * @param reason the last failure reason that a consumer gave
+ * @param reason the last failure reason that a consumer gave, which may be an {@link EncryptedText}
  * @param copy the location of content that must survive retention, for example after an edit or a redrive
  * @param original the location of the content before the first edit; empty if the message was not edited, or if that
  *     content was trimmed, or deleted with the dead-letter topic
@@ -135,6 +136,10 @@ public record MessageAttributes(
 
     boolean isDamaged() {
         return cause.isEmpty() && reason.equals(Item.DAMAGED_REASON);
+    }
+
+    boolean hasPlainReason() {
+        return EncryptedText.isPlain(reason) && !reason.equals(Item.DAMAGED_REASON);
     }
 
     boolean isEmpty() {

@@ -1,5 +1,6 @@
 package io.mq.core.backlog;
 
+import io.mq.core.message.EncryptedText;
 import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
@@ -71,6 +72,12 @@ final class Slots {
     private int deadWithKey;
     private int damaged;
     private long reasonChars;
+
+    /** The part of {@link #reasonChars} that is in unencrypted reasons of consumers. */
+    private long plainReasonChars;
+
+    /** The part of {@link #reasonChars} that encryption has added. */
+    private long encryptionChars;
 
     /** The messages in {@link UnreadableRanges} beyond the first of each, which have no slots. */
     private long withoutSlot;
@@ -145,15 +152,22 @@ final class Slots {
             slotsWithAttributes++;
             damaged += attributes.isDamaged() ? 1 : 0;
             attributesBytes += slot.compactAttributes.heapBytes();
-            reasonChars += attributes.reason().length();
+            countReason(attributes, 1);
         }
         if (before != null) {
             sharedOf(before.common).release(before.common);
             slotsWithAttributes--;
             damaged -= before.common.isDamaged() ? 1 : 0;
             attributesBytes -= before.heapBytes();
-            reasonChars -= before.common.reason().length();
+            countReason(before.common, -1);
         }
+    }
+
+    private void countReason(MessageAttributes attributes, long sign) {
+        String reason = attributes.reason();
+        reasonChars += sign * reason.length();
+        plainReasonChars += attributes.hasPlainReason() ? sign * reason.length() : 0;
+        encryptionChars += sign * EncryptedText.overheadChars(reason);
     }
 
     private SharedValues<MessageAttributes> sharedOf(MessageAttributes attributes) {
@@ -375,6 +389,14 @@ final class Slots {
                 used + growth,
                 attributesWithReason.heapBytes() + packedReasons,
                 (long) (size + slotsWithAttributes) * PACKED_BYTES + packedReasons);
+    }
+
+    long plainReasonChars() {
+        return plainReasonChars;
+    }
+
+    long encryptionChars() {
+        return encryptionChars;
     }
 
     long reasonChars() {

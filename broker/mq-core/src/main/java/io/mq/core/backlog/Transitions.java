@@ -288,9 +288,10 @@ final class Transitions {
     DeliveryState setAside(Slot slot, Status status, long time, Optional<Cause> cause, String reason) {
         order.move(slot, status, time);
         slots.hold(slot, null);
+        long chars = slots.reasonChars() - (level >= FeatureLevels.RELEASE_0_7 ? slots.encryptionChars() : 0);
         // If the message will be retried, store its failure reason only while the stored reasons use less than an
         // eighth of the limit. The rest is reserved for permanent failures, whose reasons matter more.
-        boolean reasonFits = slots.reasonChars() < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
+        boolean reasonFits = chars < (cause.isPresent() ? REASON_CHARS_MAX : REASON_CHARS_MAX / 8);
         // Without its reason, a damaged message would stay parked after the repair.
         reasonFits |= level >= FeatureLevels.RELEASE_0_5 && reason.equals(Item.DAMAGED_REASON);
         slots.setAttributes(slot, slot.attributes().failed(cause, reasonFits ? reason : ""));

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.encryption.TextSweep;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.client.Clients;
@@ -108,6 +109,10 @@ final class BrokerAssembly {
 
         startMaintenance();
         consuming.startMaintenance(node);
+        if (node.keyring().masterKeyId().isPresent()) {
+            new TextSweep(shards, catalog.texts(), publishing.queueMemory(), membership.isPresent())
+                    .startOn(threads.maintenance());
+        }
         Connections connections = startConnections();
         publishing.deduplicator().startOn(threads.maintenance());
         repeat("update of the reserve file", Duration.ofMillis(250), () -> storage.updateReserve(node.reserve()));
@@ -140,6 +145,7 @@ final class BrokerAssembly {
                         publishing.publisher(),
                         publishing.batchPublisher(),
                         publishing.appender(),
+                        catalog.texts(),
                         publishing.queueMemory()),
                 new OffsetGuard(shards, consuming.groups(), consuming.subscriptions(), consuming.sequencer()),
                 publishing.appender(),

@@ -1,5 +1,6 @@
 package io.mq.core.broker;
 
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
@@ -17,6 +18,7 @@ record CatalogParts(
         TopicPropagator propagator,
         FeatureLevelUpgrader levels,
         BatchEncryptor encryptor,
+        TextEncryptor texts,
         EncryptionMaintenance encryption,
         Shredder shredder,
         AccessEntries accessEntries) {
@@ -57,6 +59,7 @@ record CatalogParts(
                 propagator,
                 levels,
                 encryptor,
+                new TextEncryptor(shards, keyring, encryptor),
                 encryption,
                 new Shredder(shards, topics, encryption, keyring),
                 new AccessEntries(shards.catalog()));

@@ -69,6 +69,7 @@ record GroupParts(
         QueueShards host = new QueueShards(
                 shards,
                 catalog.topics(),
+                catalog.texts(),
                 publishing.publisher(),
                 publishing.appender(),
                 admission,
@@ -95,6 +96,7 @@ record GroupParts(
                 queues,
                 scanner,
                 stalls,
+                catalog.texts(),
                 new KafkaRetention(shards, subscriptions.kafkaMembers(), sequencer, configurer, platform.nanoClock()));
         if (config.servesKafka()) {
             groups.kafka().expectCoordinators();

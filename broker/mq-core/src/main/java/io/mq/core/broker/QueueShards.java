@@ -1,5 +1,7 @@
 package io.mq.core.broker;
 
+import io.mq.core.message.QueueId;
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.compaction.CompactionConflicts;
@@ -43,6 +45,7 @@ final class QueueShards implements QueueHost {
 
     private final Shards shards;
     private final Topics topics;
+    private final TextEncryptor texts;
     private final Publisher publisher;
     private final Appender appender;
     private final ConsumerAdmission admission;
@@ -55,6 +58,7 @@ final class QueueShards implements QueueHost {
     QueueShards(
             Shards shards,
             Topics topics,
+            TextEncryptor texts,
             Publisher publisher,
             Appender appender,
             ConsumerAdmission admission,
@@ -65,6 +69,7 @@ final class QueueShards implements QueueHost {
             Outages outages) {
         this.shards = shards;
         this.topics = topics;
+        this.texts = texts;
         this.publisher = publisher;
         this.appender = appender;
         this.admission = admission;
@@ -99,6 +104,17 @@ final class QueueShards implements QueueHost {
     @Override
     public RecordBatch storableInReserve(Topic topic, PartitionId log, List<Record> records) {
         return appender.storableInReserve(topic, log, RecordBatch.of(records));
+    }
+
+    @Override
+    public String storableReason(Topic topic, QueueId queue, String reason) {
+        return texts.encrypt(shards.of(topic, queue.partition().partition()), queue.group(), queue.partition(), reason);
+    }
+
+    @Override
+    public String readReason(QueueId queue, String stored) {
+        return texts.decrypt(queue.group(), queue.partition(), stored)
+                .orElseThrow(() -> BrokerException.notLeading("the topic is currently unavailable on this node; retry"));
     }
 
     @Override

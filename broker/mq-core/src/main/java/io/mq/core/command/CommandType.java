@@ -121,7 +121,8 @@ public enum CommandType {
     EDIT_ACCESS_ENTRY(23, FeatureLevels.RELEASE_0_7, Proposer.ANY_NODE),
     RESTORE_QUEUE(48, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
     SEEK_QUEUE(73, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
-    REDRIVE_MORE(74, FeatureLevels.RELEASE_0_7, Proposer.LEADER);
+    REDRIVE_MORE(74, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
+    ENCRYPT_TEXTS(78, FeatureLevels.RELEASE_0_7, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */
     public enum Proposer {

@@ -1,5 +1,6 @@
 package io.mq.core.recover;
 
+import io.mq.core.command.encryption.EncryptTextsCommand;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.PaddingCommand;
@@ -130,6 +131,7 @@ final class StrandedCommands {
             RestoreQueueCommand.class,
             SettleCommand.class,
             RedriveCommand.class,
+            EncryptTextsCommand.class,
             DeleteSettledCommand.class,
             AllowCompactionCommand.class,
             AdvanceHorizonCommand.class,

@@ -97,6 +97,7 @@ public final class ShardState implements StateMachine {
      */
     private final List<StatePart> parts = new ArrayList<>();
 
+    private final PlainTexts plainTexts = new PlainTexts(this);
     private final CommandHandlers handlers = new CommandHandlers();
     private StateListener listener = StateListener.NONE;
     private final AtomicLong version = new AtomicLong();
@@ -106,7 +107,7 @@ public final class ShardState implements StateMachine {
         producers = new ProducerStates(catalog, level);
         keys = new TopicKeys(catalog, level);
         logs = new Logs(directory, storage, producers, keys, () -> listener);
-        offsets = new GroupOffsets(logs, groups, transactions, this::backlogs, () -> listener);
+        offsets = new GroupOffsets(logs, keys, groups, transactions, this::backlogs, () -> listener);
         groupFences = new GroupFences(level, offsets);
         backlogs = new Backlogs(catalog, logs, offsets, level, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs, level);
@@ -151,6 +152,7 @@ public final class ShardState implements StateMachine {
         parts.forEach(part -> part.addHandlers(handlers));
         new TransactionHandlers(this).addTo(handlers);
         handlers.on(BarrierCommand.class, barrier -> true).on(PaddingCommand.class, padding -> true);
+        plainTexts.addTo(handlers);
         handlers.requireComplete();
         compactionRules.addTo(handlers);
     }
@@ -253,6 +255,10 @@ public final class ShardState implements StateMachine {
 
     public IdleTimes idleTimes() {
         return idleTimes;
+    }
+
+    public PlainTexts plainTexts() {
+        return plainTexts;
     }
 
     public Backlogs backlogs() {

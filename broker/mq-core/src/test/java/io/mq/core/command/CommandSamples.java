@@ -209,6 +209,7 @@ public final class CommandSamples {
             case SET_KAFKA_GROUP_ID -> new SetGroupIdCommand(new CoordinatorEpoch(1, 2), "_3A", Optional.of(":"));
             case ASSIGN_KAFKA_TOPICS -> new AssignTopicsCommand("g", List.of("t"), true);
             case PUT_SCHEDULE -> new PutScheduleCommand(NOW, ScheduleCommandMix.schedule(new ScheduleKey(1, "s"), 2));
+            case ENCRYPT_TEXTS -> QueueCommandMix.encryptTexts(QUEUE, 3, "ü");
             case ENCRYPT_SCHEDULE -> new EncryptScheduleCommand(new ScheduleKey(1, "s"), ScheduleCommandMix.batch());
             case CONTROL_SCHEDULE ->
                 new ControlScheduleCommand(new ScheduleKey(1, "s"), ControlScheduleCommand.Control.RESUME, NOW);

@@ -55,6 +55,12 @@ final class KafkaCoordinator {
                         .offset(GROUP, partition)
                         .map(KafkaOffset::of)
                         .map(KafkaOffset::offset)));
+        world.machine
+                .ask(broker -> broker.groups().kafka().offset(GROUP, partition).map(KafkaOffset::of))
+                .toOptional()
+                .flatMap(stored -> stored)
+                .ifPresent(stored -> Violation.require(
+                        stored.metadata().matches("(at \\d+)?"), "the metadata of an offset has changed", stored));
         check(
                 GROUP,
                 world.machine.ask(broker -> broker.groups().kafka().records(current.shard()).stream()
@@ -137,7 +143,7 @@ final class KafkaCoordinator {
                         .setOffsets(
                                 current,
                                 GROUP,
-                                List.of(new Offset(partition, offset < 0 ? Offset.DELETED : offset, "")),
+                                List.of(new Offset(partition, offset < 0 ? Offset.DELETED : offset, "at " + offset)),
                                 true));
         written(partition, offset, reply.isOk() && reply.value().isEmpty());
     }

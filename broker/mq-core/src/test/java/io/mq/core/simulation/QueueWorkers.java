@@ -1,5 +1,6 @@
 package io.mq.core.simulation;
 
+import io.mq.core.backlog.Item;
 import io.mq.batch.Record;
 import io.mq.core.backlog.Cause;
 import io.mq.core.backlog.RedriveProgress;
@@ -33,6 +34,7 @@ import java.util.Set;
 
 /** The consumers of queue groups, and the operator who looks after their failed messages. */
 final class QueueWorkers {
+    private static final String REASON = "failed on ü";
     private final World world;
     private final Scenario scenario;
     private final List<Lease> held = new ArrayList<>();
@@ -209,7 +211,7 @@ final class QueueWorkers {
         List<Lease> lost = new ArrayList<>();
         ModelGroup group = leases.get(0).group;
         List<Settlement> settlements = leases.stream()
-                .map(lease -> new Settlement(lease.token, action, Optional.empty(), ""))
+                .map(lease -> new Settlement(lease.token, action, Optional.empty(), action == Action.ACK ? "" : REASON))
                 .toList();
         var reply = world.machine.call(
                 broker -> broker.queues().settle(group.topic().name(), group.name(), settlements));
@@ -292,7 +294,7 @@ final class QueueWorkers {
         } else {
             group.mayHaveDropped(message);
         }
-        FailedMessage dead = new FailedMessage(offset, State.DEAD, 1, Optional.of(Cause.REJECTED), "", Instant.EPOCH);
+        FailedMessage dead = new FailedMessage(offset, State.DEAD, 1, Optional.of(Cause.REJECTED), REASON, Instant.EPOCH);
         world.call(
                 "restore " + message + " as " + (isDead ? "dead" : "finished") + " for " + group,
                 broker -> broker.queues()
@@ -372,6 +374,10 @@ final class QueueWorkers {
                         .list(group.topic().name(), group.name(), new Listing.Request(state, "", 1000, "")));
         return reply.toOptional().stream()
                 .flatMap(listing -> listing.messages().stream())
+                .peek(listed -> Violation.require(
+                        List.of("", REASON, Item.DAMAGED_REASON).contains(listed.explanation().reason()),
+                        "a failure reason has changed",
+                        listed.explanation()))
                 .map(ListedMessage::message)
                 .filter(queued -> isDamaged == (queued.record().lastHeaderValue("mq.damaged") != null))
                 .toList();

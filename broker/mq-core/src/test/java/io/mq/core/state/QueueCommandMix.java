@@ -1,5 +1,6 @@
 package io.mq.core.state;
 
+import io.mq.core.command.encryption.EncryptTextsCommand;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.command.Command;
@@ -129,6 +130,7 @@ public final class QueueCommandMix {
                         batch,
                         Optional.of(new DeduplicationId.Windowed(new DeduplicationId(1, offset), 1000)))),
                 new ExpireIdsCommand(now),
+                offset == 0 ? EncryptTextsCommand.FINISH : encryptTexts(queue, offset, ""),
                 new MirrorTopicCommand(partition.topicId(), now),
                 new ScheduleCommand(side, now, batch),
                 new UnscheduleCommand(
@@ -165,6 +167,12 @@ public final class QueueCommandMix {
                         new Arrival(offset, offset % 3, 9, now, 0),
                         new RestoreQueueCommand.Failure(state, 1, cause, "ü", now + 5))),
                 List.of(new RestoreQueueCommand.OffsetRange(offset, offset + 2)));
+    }
+
+    public static EncryptTextsCommand encryptTexts(QueueId queue, long offset, String text) {
+        List<EncryptTextsCommand.Text> texts =
+                List.of(new EncryptTextsCommand.Text(queue.group(), queue.partition(), offset, text));
+        return new EncryptTextsCommand(texts, texts);
     }
 
     private static <T> T any(Random random, T[] all) {

@@ -52,9 +52,13 @@ public final class BatchEncryptor {
         if (masterKeyId.isEmpty()) {
             return batch;
         }
-        TopicKey key =
-                shard.state().keys().ofTopic(partition.topicId()).orElseGet(() -> add(shard, partition.topicId()));
+        TopicKey key = keyToWrite(shard, partition.topicId());
         return EncryptedBatch.encrypt(batch, partition.topicId(), partition.partition(), key.id(), keyring.cipher(key));
+    }
+
+    /** Returns the topic's key for a command that the caller then submits to the shard. */
+    TopicKey keyToWrite(Shard shard, int topicId) {
+        return shard.state().keys().ofTopic(topicId).orElseGet(() -> add(shard, topicId));
     }
 
     /** Encrypts the batches of a transaction if it was prepared before the shard began to use encryption. */

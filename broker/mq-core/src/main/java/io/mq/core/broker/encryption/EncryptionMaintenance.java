@@ -196,8 +196,11 @@ public final class EncryptionMaintenance {
                 .mapToLong(row -> row.parts().plainBytes())
                 .sum();
         long schedules = shards.catalog().state().schedules().bytesToEncrypt();
+        long texts = shards.all().stream()
+                .mapToLong(shard -> shard.state().plainTexts().bytes())
+                .sum();
         return segments.plainBytes().stream()
-                .map(stored -> stored + prepared + schedules)
+                .map(stored -> stored + prepared + schedules + texts)
                 .findAny();
     }
 
@@ -244,7 +247,7 @@ public final class EncryptionMaintenance {
      * and a checkpoint can delete the file only after the rollover. A leader change during the padding is harmless,
      * because a new leader always starts a new file.
      */
-    private static CompletableFuture<Boolean> fillLogFile(Shard shard) {
+    static CompletableFuture<Boolean> fillLogFile(Shard shard) {
         CompletableFuture<Boolean> filled = CompletableFuture.completedFuture(true);
         // Submit the commands sequentially, so that each gets its own Raft entry. The log rolls over only between
         // entries.

@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
@@ -61,6 +62,7 @@ public final class Groups {
     private final GroupLimiter limiter;
     private final LagScanner scanner;
     private final StallDetector stalls;
+    private final TextEncryptor texts;
     private final KafkaGroups kafka;
     private final StuckReaders stuckReaders = new StuckReaders();
 
@@ -76,6 +78,7 @@ public final class Groups {
             Queues queues,
             LagScanner scanner,
             StallDetector stalls,
+            TextEncryptor texts,
             KafkaRetention retention) {
         this.shards = shards;
         this.state = shards.state();
@@ -89,7 +92,8 @@ public final class Groups {
         this.limiter = limiter;
         this.scanner = scanner;
         this.stalls = stalls;
-        this.kafka = new KafkaGroups(shards, subscriptions, limiter, sequencer, retention, limits, clock);
+        this.texts = texts;
+        this.kafka = new KafkaGroups(shards, subscriptions, limiter, sequencer, retention, texts, limits, clock);
     }
 
     public KafkaGroups kafka() {
@@ -240,7 +244,7 @@ public final class Groups {
                             group,
                             id,
                             offset,
-                            KafkaOffset.escape(offset, metadata),
+                            KafkaOffset.escape(offset, texts.encrypt(shard, group, id, metadata)),
                             now,
                             shard.hasLevel(FeatureLevels.GENERATIONS) ? generation : OptionalLong.empty()));
         });
@@ -358,6 +362,15 @@ public final class Groups {
         }
     }
 
+    /** A node that lacks the master key reports that in its health, and still describes the group's progress. */
+    private String metadataOf(GroupOffset stored) {
+        try {
+            return KafkaOffset.unescape(texts.decrypt(stored));
+        } catch (BrokerException e) {
+            return "";
+        }
+    }
+
     private GroupPartition describe(
             String group, Topic topic, int partition, SegmentLog log, Optional<MemberDescription> owner) {
         Optional<GroupOffset> committed = state.offset(group, topic.partition(partition));
@@ -369,7 +382,7 @@ public final class Groups {
                 topic.name(),
                 partition,
                 committed.map(c -> OptionalLong.of(c.offset())).orElse(OptionalLong.empty()),
-                committed.map(KafkaOffset::unescape).orElse(""),
+                committed.map(this::metadataOf).orElse(""),
                 committed.filter(GroupOffset::isCommitted).map(GroupOffset::committedAt),
                 end,
                 queues.unsettled(group, topic, partition).orElse(Math.max(0, end - next)),

@@ -1,5 +1,6 @@
 package io.mq.core.broker.group;
 
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
@@ -44,6 +45,7 @@ public final class KafkaGroups {
     private final GroupSequencer sequencer;
     private final KafkaRetention retention;
     private final KafkaGroupIds ids;
+    private final TextEncryptor texts;
     private final Limits limits;
     private final InstantSource clock;
 
@@ -56,6 +58,7 @@ public final class KafkaGroups {
             GroupLimiter limiter,
             GroupSequencer sequencer,
             KafkaRetention retention,
+            TextEncryptor texts,
             Limits limits,
             InstantSource clock) {
         this.shards = shards;
@@ -63,6 +66,7 @@ public final class KafkaGroups {
         this.limiter = limiter;
         this.sequencer = sequencer;
         this.retention = retention;
+        this.texts = texts;
         this.limits = limits;
         this.clock = clock;
         this.ids = new KafkaGroupIds(shards, limiter, sequencer, clock);
@@ -237,7 +241,7 @@ public final class KafkaGroups {
 
     /** Returns an offset as this node knows it. */
     public Optional<GroupOffset> offset(String group, PartitionId partition) {
-        return shards.state().offset(group, partition);
+        return shards.state().offset(group, partition).map(texts::decrypt);
     }
 
     /** Returns whether the partition has no message before the offset any longer, as far as this node knows. */
@@ -250,7 +254,7 @@ public final class KafkaGroups {
 
     /** Returns all offsets of a group as this node knows them. */
     public List<GroupOffset> offsets(String group) {
-        return shards.state().offsets(group).toList();
+        return shards.state().offsets(group).map(texts::decrypt).toList();
     }
 
     /**
@@ -303,13 +307,24 @@ public final class KafkaGroups {
 
     private CompletableFuture<Boolean> submit(Shard shard, SetOffsetsCommand command) {
         try {
-            return sequencer.commit(command.group(), () -> shard.journal().submit(command));
+            SetOffsetsCommand storable = withStorableMetadata(shard, command);
+            return sequencer.commit(command.group(), () -> shard.journal().submit(storable));
         } catch (BrokerException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
     /** Any shard can skip the partition of a deleted topic. */
+    private SetOffsetsCommand withStorableMetadata(Shard shard, SetOffsetsCommand set) {
+        List<Offset> offsets = set.offsets().stream()
+                .map(each -> new Offset(
+                        each.partition(),
+                        each.offset(),
+                        texts.encrypt(shard, set.group(), each.partition(), each.metadata())))
+                .toList();
+        return new SetOffsetsCommand(set.coordinator(), set.group(), offsets, set.mayRewind(), set.committedAt());
+    }
+
     private Shard shardOf(PartitionId partition) {
         return shards.state()
                 .topic(partition.topicId())

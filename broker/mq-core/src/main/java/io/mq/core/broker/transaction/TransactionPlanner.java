@@ -1,5 +1,6 @@
 package io.mq.core.broker.transaction;
 
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.publish.Appender;
@@ -58,6 +59,7 @@ public final class TransactionPlanner {
     private final Publisher publisher;
     private final BatchPublisher batchPublisher;
     private final Appender appender;
+    private final TextEncryptor texts;
     private final StateMemory queueMemory;
     private final PartitionChooser partitioner;
 
@@ -66,6 +68,7 @@ public final class TransactionPlanner {
             Publisher publisher,
             BatchPublisher batchPublisher,
             Appender appender,
+            TextEncryptor texts,
             StateMemory queueMemory) {
         this.shards = shards;
         this.partitioner = new PartitionChooser(shards.availability());
@@ -73,6 +76,7 @@ public final class TransactionPlanner {
         this.publisher = publisher;
         this.batchPublisher = batchPublisher;
         this.appender = appender;
+        this.texts = texts;
         this.queueMemory = queueMemory;
     }
 
@@ -212,7 +216,9 @@ public final class TransactionPlanner {
         void add(Offset offset) {
             Topic topic = state.requireTopic(offset.topic());
             PartitionId partition = Catalog.require(topic, offset.partition());
-            String metadata = KafkaOffset.escape(offset.offset(), offset.metadata());
+            String metadata = KafkaOffset.escape(
+                    offset.offset(),
+                    texts.encrypt(shards.of(topic, offset.partition()), offset.group(), partition, offset.metadata()));
             addBytes(offset.group().length() + metadata.length());
             shard(topic.shardOf(offset.partition()))
                     .offsets

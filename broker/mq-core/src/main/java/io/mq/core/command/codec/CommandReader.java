@@ -1,5 +1,6 @@
 package io.mq.core.command.codec;
 
+import io.mq.core.command.encryption.EncryptTextsCommand;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandType;
@@ -145,6 +146,7 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case SET_KAFKA_GROUP_ID -> packed(SetGroupIdCommand.class, SetGroupIdCommand::unpack);
             case ASSIGN_KAFKA_TOPICS -> packed(AssignTopicsCommand.class, AssignTopicsCommand::unpack);
             case PUT_SCHEDULE -> packed(PutScheduleCommand.class, PutScheduleCommand::unpack);
+            case ENCRYPT_TEXTS -> packed(EncryptTextsCommand.class, EncryptTextsCommand::unpack);
             case ENCRYPT_SCHEDULE -> packed(EncryptScheduleCommand.class, EncryptScheduleCommand::unpack);
             case CONTROL_SCHEDULE -> packed(ControlScheduleCommand.class, ControlScheduleCommand::unpack);
             case TRIGGER_SCHEDULES -> packed(TriggerSchedulesCommand.class, TriggerSchedulesCommand::unpack);

@@ -188,7 +188,7 @@ final class Explainer {
     Explanation explain(Backlog backlog, Item item) {
         Status status = item.status();
         Optional<Place> deadLetter = item.attributes().deadLetter().filter(place -> status == Status.DEAD_LETTERED);
-        String reason = context.records().reasonOf(item);
+        String reason = context.reasonOf(backlog.id(), item);
         Optional<Instant> time = Optional.of(Instant.ofEpochMilli(item.time()));
         return new Explanation(
                 status.deliveryState(),

@@ -109,9 +109,13 @@ public final class ProgressTransfer {
 
     private CompletableFuture<Integer> submit(
             Topic topic, QueueId queue, List<FailedMessage> failed, List<OffsetRange> finished) {
+        List<String> reasons = failed.stream()
+                .map(each -> context.host().storableReason(topic, queue, Packer.asStored(each.reason(), REASON_CHARS_MAX)))
+                .toList();
         StateMemory.Claim claim = context.memory().claim();
-        List<Failure> failures =
-                failed.stream().map(each -> failureOf(each, claim)).toList();
+        List<Failure> failures = IntStream.range(0, failed.size())
+                .mapToObj(i -> failureOf(failed.get(i), reasons.get(i), claim))
+                .toList();
         return context.query(() -> IntStream.range(0, failed.size())
                         .mapToObj(i ->
                                 new Failed(arrivalOf(topic, queue, failed.get(i).offset()), failures.get(i)))
@@ -121,8 +125,7 @@ public final class ProgressTransfer {
                 .whenComplete((changed, failure) -> claim.close());
     }
 
-    private static Failure failureOf(FailedMessage message, StateMemory.Claim claim) {
-        String reason = Packer.asStored(message.reason(), REASON_CHARS_MAX);
+    private static Failure failureOf(FailedMessage message, String reason, StateMemory.Claim claim) {
         return new Failure(
                 message.state(),
                 message.attempts(),

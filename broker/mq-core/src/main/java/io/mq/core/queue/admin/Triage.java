@@ -1,5 +1,6 @@
 package io.mq.core.queue.admin;
 
+import io.mq.core.message.QueueId;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
@@ -53,7 +54,7 @@ public final class Triage {
                         List.of(state),
                         Optional.empty(),
                         filter,
-                        (place, item) -> tally.add(item, context.records().reasonOf(item)))
+                        (queue, item) -> tally.add(item, context.reasonOf(queue, item)))
                 .thenApply(done -> tally);
     }
 
@@ -188,9 +189,10 @@ public final class Triage {
     private CompletableFuture<List<Match>> select(
             List<DeliveryState> states, Optional<List<MessagePlace>> named, FailureFilter filter) {
         List<Match> matches = new ArrayList<>();
-        return visit(states, named, filter, (place, item) -> {
+        return visit(states, named, filter, (queue, item) -> {
                     if (named.isPresent() || !item.attributes().isSelected()) {
                         DeliveryState state = item.status().deliveryState();
+                        MessagePlace place = new MessagePlace(queue.partition().partition(), item.offset());
                         matches.add(
                                 new Match(place, item.count(), item.rangeEnd().isPresent(), state, item.time()));
                     }
@@ -202,7 +204,7 @@ public final class Triage {
             List<DeliveryState> states,
             Optional<List<MessagePlace>> named,
             FailureFilter filter,
-            BiConsumer<MessagePlace, Item> visitor) {
+            BiConsumer<QueueId, Item> visitor) {
         return context.upToDate(group, topic).thenCompose(found -> {
             named.ifPresent(places -> places.forEach(place -> Catalog.require(found, place.partition())));
             CompletableFuture<Void> visited = CompletableFuture.completedFuture(null);
@@ -211,8 +213,8 @@ public final class Triage {
                 Optional<NavigableSet<Long>> offsets = named.map(places -> offsetsIn(partition, places));
                 for (DeliveryState state : states) {
                     FailureScan scan = new FailureScan(context, backlog, state, offsets, item -> {
-                        if (matches(filter, found, item)) {
-                            visitor.accept(new MessagePlace(partition, item.offset()), item);
+                        if (matches(filter, found, backlog.id(), item)) {
+                            visitor.accept(backlog.id(), item);
                         }
                     });
                     visited = visited.thenCompose(done -> scan.run());
@@ -222,9 +224,9 @@ public final class Triage {
         });
     }
 
-    private boolean matches(FailureFilter filter, Topic found, Item item) {
+    private boolean matches(FailureFilter filter, Topic found, QueueId queue, Item item) {
         return filter.admits(
-                item, () -> context.records().reasonOf(item), () -> Browser.content(context, found, item.content()));
+                item, () -> context.reasonOf(queue, item), () -> Browser.content(context, found, item.content()));
     }
 
     private static NavigableSet<Long> offsetsIn(int partition, List<MessagePlace> places) {

@@ -23,7 +23,7 @@ public final class DeadLetter {
 
     private DeadLetter() {}
 
-    public static Record of(Record record, Topic topic, QueueId queue, Item item) {
+    public static Record of(Record record, Topic topic, QueueId queue, Item item, String reason) {
         return renamed(record, PREFIX, EARLIER)
                 .with(List.of(
                         header("group", queue.group()),
@@ -33,7 +33,7 @@ public final class DeadLetter {
                         header("timestamp", Instant.ofEpochMilli(item.appendedAt())),
                         header("attempts", item.attempts()),
                         header("cause", item.attributes().cause().orElseThrow()),
-                        new Header(REASON, item.attributes().reason()),
+                        new Header(REASON, reason),
                         header("at", Instant.ofEpochMilli(item.time()))));
     }
 

@@ -1,5 +1,6 @@
 package io.mq.core.queue.context;
 
+import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.Command;
@@ -87,6 +88,14 @@ public record QueueContext(
                 .flatMap(topic -> state.storedBacklog(
                         queue.group(), topic, queue.partition().partition()))
                 .equals(Optional.of(backlog));
+    }
+
+    /**
+     * Returns the last failure reason that a consumer gave. After dead-lettering, only the dead letter stores it, so
+     * this may block on a disk read.
+     */
+    public String reasonOf(QueueId queue, Item item) {
+        return records.findDeadLetterReason(item).orElseGet(() -> host.readReason(queue, item.attributes().reason()));
     }
 
     DownloadWaits downloads() {

@@ -1,5 +1,6 @@
 package io.mq.core.queue.context;
 
+import io.mq.core.message.QueueId;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.Command;
@@ -45,6 +46,12 @@ public interface QueueHost {
      * must be written before their originals can be deleted: due messages, dead letters and copies before retention.
      */
     RecordBatch storableInReserve(Topic topic, PartitionId log, List<Record> records);
+
+    /** Returns a consumer's failure reason as a command must carry it: encrypted, if the shard requires that. */
+    String storableReason(Topic topic, QueueId queue, String reason);
+
+    /** Reverses {@link #storableReason}. */
+    String readReason(QueueId queue, String stored);
 
     /** Lets the partition's next group commit wait briefly for the commands that are submitted before the future completes. */
     void holdUntil(Topic topic, int partition, CompletableFuture<?> submitted);

@@ -174,14 +174,13 @@ public final class StoredRecords {
         return Stream.concat(Stream.of(item.content()), findPublishedPlace(queue, item).stream());
     }
 
-    /** Returns the last failure reason that a consumer gave. After dead-lettering, only the dead letter stores it. */
-    public String reasonOf(Item item) {
+    /** Returns the failure reason in a message's dead letter, or empty if there is no readable dead letter. */
+    Optional<String> findDeadLetterReason(Item item) {
         return item.attributes()
                 .deadLetter()
                 .filter(place -> item.status() == Status.DEAD_LETTERED)
                 .flatMap(place -> read(place).unlessDamaged())
-                .map(stored -> DeadLetter.reasonOf(stored.record()))
-                .orElse(item.attributes().reason());
+                .map(stored -> DeadLetter.reasonOf(stored.record()));
     }
 
     /**

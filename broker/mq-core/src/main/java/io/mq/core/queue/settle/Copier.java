@@ -67,7 +67,7 @@ public final class Copier {
                         queue,
                         Purpose.DEAD_LETTER,
                         pendingDeadLetters(backlog),
-                        (item, record) -> DeadLetter.of(record, topic, queue, item),
+                        (item, record) -> DeadLetter.of(record, topic, queue, item, context.reasonOf(queue, item)),
                         deadLetters,
                         deadLetters
                                 .counterpart(topic, queue.partition().partition())

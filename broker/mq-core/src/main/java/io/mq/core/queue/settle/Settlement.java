@@ -1,5 +1,6 @@
 package io.mq.core.queue.settle;
 
+import java.util.function.UnaryOperator;
 import io.mq.core.backlog.Item;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
@@ -72,14 +73,15 @@ public record Settlement(String token, Action action, Optional<Duration> delay, 
     /**
      * @throws BrokerException {@link Reason#INVALID_FIELD} if the delay is out of range or not allowed for the action
      */
-    MessageSettlement toMessageSettlement(Token parsed) {
+    MessageSettlement toMessageSettlement(Token parsed, UnaryOperator<String> storableReason) {
+        // The broker would take this reason for its own, and free the message again.
+        String given = reason.equals(Item.DAMAGED_REASON) ? reason + "." : Packer.asStored(reason, REASON_CHARS_MAX);
         return new MessageSettlement(
                 parsed.offset(),
                 parsed.leaseId(),
                 action.commandAction,
                 delay.isPresent() ? checkDelay(delay.get()) : delay,
-                // The broker would take this reason for its own, and free the message again.
-                reason.equals(Item.DAMAGED_REASON) ? reason + "." : Packer.asStored(reason, REASON_CHARS_MAX));
+                given.isEmpty() ? given : storableReason.apply(given));
     }
 
     private Optional<Duration> checkDelay(Duration given) {

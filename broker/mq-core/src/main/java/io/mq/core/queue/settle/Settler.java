@@ -67,7 +67,9 @@ public final class Settler {
             int count = 1 + requested.following();
             try {
                 Token token = Token.parse(requested.token(), topic);
-                MessageSettlement first = requested.toMessageSettlement(token);
+                MessageSettlement first = requested.toMessageSettlement(
+                        token,
+                        reason -> context.host().storableReason(topic, new QueueId(group, token.partition()), reason));
                 Bundle bundle = bundles.computeIfAbsent(token.partition(), partition -> new Bundle());
                 bundle.add(first, position);
                 for (int i = 1; i < count; i++) {

@@ -1,5 +1,7 @@
 package io.mq.core.state.encryption;
 
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.message.EncryptedText;
 import static io.mq.core.state.table.ColumnType.BYTES;
 import static io.mq.core.state.table.ColumnType.INT;
 import static io.mq.core.state.table.ColumnType.LONG;
@@ -44,6 +46,9 @@ public final class TopicKeys implements StatePart {
 
     private static final String MASTER_KEY = "master_key";
 
+    /** The number that is present once the shard has no plain failure reasons or offset metadata left. */
+    public static final String TEXTS_ENCRYPTED = "texts_encrypted";
+
     /** The master key id that means that encryption is disabled. */
     private static final long NONE = 0;
 
@@ -56,6 +61,7 @@ public final class TopicKeys implements StatePart {
 
     private final TableChanges<Long, TopicKey> changes = new TableChanges<>();
     private volatile long masterKeyId = NONE;
+    private volatile boolean areTextsEncrypted;
 
     /** @param numbers the part of the state whose checkpoint table stores the master key id */
     public TopicKeys(Catalog catalog, FeatureLevel numbers) {
@@ -72,6 +78,22 @@ public final class TopicKeys implements StatePart {
     /** Returns the master key id in a checkpoint, or empty if encryption is disabled. */
     public static Optional<Long> masterKeyId(StateImage image) {
         return Optional.ofNullable(image.rows(FeatureLevel.NUMBERS).get(MASTER_KEY));
+    }
+
+    /** Returns whether new texts of consumers must be encrypted. Older releases would show them as they are stored. */
+    public boolean encryptsTexts() {
+        return masterKeyId != NONE && numbers.level() >= FeatureLevels.RELEASE_0_7;
+    }
+
+    /** Returns whether the texts from before {@link #encryptsTexts} are encrypted too. */
+    public boolean areTextsEncrypted() {
+        return areTextsEncrypted;
+    }
+
+    @StateMachineOnly
+    public void markTextsEncrypted() {
+        areTextsEncrypted = true;
+        numbers.putNumber(TEXTS_ENCRYPTED, 1);
     }
 
     public Optional<TopicKey> find(long id) {
@@ -98,12 +120,26 @@ public final class TopicKeys implements StatePart {
     public void requireStorable(int topicId, RecordBatch batch) {
         if (!batch.isEncrypted()) {
             if (masterKeyId != NONE) {
-                throw BrokerException.notLeading(
-                        "encryption was enabled during the request, so nothing was stored; retry");
+                throw enabledMeanwhile();
             }
             return;
         }
-        TopicKey key = byId.get(EncryptedBatch.keyId(batch));
+        requireKey(topicId, EncryptedBatch.keyId(batch));
+    }
+
+    /** Like {@link #requireStorable(int, RecordBatch)}, for a text that {@link EncryptedText} describes. */
+    public void requireStorable(int topicId, String text) {
+        if (!text.isEmpty() && encryptsTexts()) {
+            requireKey(topicId, EncryptedText.keyId(text).orElseThrow(TopicKeys::enabledMeanwhile));
+        }
+    }
+
+    private static BrokerException enabledMeanwhile() {
+        return BrokerException.notLeading("encryption was enabled during the request, so nothing was stored; retry");
+    }
+
+    private void requireKey(int topicId, long keyId) {
+        TopicKey key = byId.get(keyId);
         if (key == null || key.topicId() != topicId) {
             throw BrokerException.notLeading("the topic's new key was not committed, so nothing was stored; retry");
         }
@@ -137,12 +173,16 @@ public final class TopicKeys implements StatePart {
         long before = masterKeyId;
         masterKeyId = id;
         numbers.putNumber(MASTER_KEY, id);
+        if (before == NONE && encryptsTexts() && catalog.topics().isEmpty()) {
+            markTextsEncrypted();
+        }
         return before;
     }
 
     @Override
     public void load(StateImage image) {
         masterKeyId = masterKeyId(image).orElse(NONE);
+        areTextsEncrypted = image.rows(FeatureLevel.NUMBERS).containsKey(TEXTS_ENCRYPTED);
         image.rows(KEYS).values().forEach(this::put);
     }
 
@@ -154,6 +194,7 @@ public final class TopicKeys implements StatePart {
     @Override
     public void clear() {
         masterKeyId = NONE;
+        areTextsEncrypted = false;
         byId.clear();
         byTopic.clear();
     }

@@ -1,5 +1,6 @@
 package io.mq.core.state.group;
 
+import io.mq.core.state.encryption.TopicKeys;
 import static io.mq.core.state.table.ColumnType.LONG;
 import static io.mq.core.state.table.ColumnType.LONG_TEXT;
 import static io.mq.core.state.table.ColumnType.TEXT;
@@ -90,6 +91,7 @@ public final class GroupOffsets implements StatePart {
     }
 
     private final Logs logs;
+    private final TopicKeys keys;
     private final GroupRecords records;
     private final Transactions transactions;
     private final Supplier<QueueListener> backlogs;
@@ -106,12 +108,14 @@ public final class GroupOffsets implements StatePart {
 
     public GroupOffsets(
             Logs logs,
+            TopicKeys keys,
             GroupRecords records,
             Transactions transactions,
             Supplier<QueueListener> backlogs,
             Supplier<StateListener> listener) {
         this.backlogs = backlogs;
         this.logs = logs;
+        this.keys = keys;
         this.records = records;
         this.transactions = transactions;
         this.listener = listener;
@@ -218,9 +222,15 @@ public final class GroupOffsets implements StatePart {
 
     public void requireCommittable(CommitOffsetCommand command) {
         requireInRange(command.partition(), command.offset());
+        requireStorable(command.partition(), command.metadata());
         command.generation()
                 .ifPresent(generation -> generations.requireLatest(
                         new GroupOffset.Key(command.group(), command.partition()), generation));
+    }
+
+    /** @see TopicKeys#requireStorable(int, String) */
+    public void requireStorable(PartitionId partition, String metadata) {
+        keys.requireStorable(partition.topicId(), metadata);
     }
 
     /** Applies a commit that has passed {@link #requireCommittable}. */
@@ -336,6 +346,12 @@ public final class GroupOffsets implements StatePart {
                 .isPresent()) {
             change(new GroupOffset(queue.group(), queue.partition(), offset, "", at));
         }
+    }
+
+    /** Replaces an offset by one that differs only in its metadata. */
+    @StateMachineOnly
+    public void replace(GroupOffset offset) {
+        change(offset);
     }
 
     private void change(GroupOffset offset) {

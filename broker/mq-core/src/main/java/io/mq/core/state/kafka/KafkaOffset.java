@@ -1,5 +1,6 @@
 package io.mq.core.state.kafka;
 
+import java.util.function.UnaryOperator;
 import io.mq.core.state.group.GroupOffset;
 import java.math.BigInteger;
 import java.util.regex.Matcher;
@@ -16,6 +17,9 @@ public record KafkaOffset(long offset, String metadata) {
     private static final Pattern PREFIXED = Pattern.compile(PREFIX + "(-?\\d{1,19});");
 
     public static KafkaOffset of(GroupOffset stored) {
+        if (!stored.metadata().startsWith(PREFIX)) {
+            return new KafkaOffset(stored.offset(), stored.metadata());
+        }
         Matcher prefix = PREFIXED.matcher(stored.metadata());
         // Another client may have written any digits, which must not make parsing fail.
         return prefix.lookingAt()
@@ -36,6 +40,20 @@ public record KafkaOffset(long offset, String metadata) {
         return parsed.offset == stored.offset() && parsed.metadata.startsWith(PREFIX)
                 ? parsed.metadata
                 : stored.metadata();
+    }
+
+    /** Changes the client's part of the stored metadata. */
+    public static GroupOffset mapMetadata(GroupOffset stored, UnaryOperator<String> change) {
+        KafkaOffset before = of(stored);
+        KafkaOffset after = new KafkaOffset(before.offset, change.apply(before.metadata));
+        return after.equals(before)
+                ? stored
+                : new GroupOffset(
+                        stored.group(),
+                        stored.partition(),
+                        stored.offset(),
+                        after.metadataFor(stored.offset()),
+                        stored.committedAt());
     }
 
     /** Returns the metadata to store with the given offset. */

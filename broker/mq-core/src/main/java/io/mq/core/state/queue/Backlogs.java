@@ -1,5 +1,7 @@
 package io.mq.core.state.queue;
 
+import java.util.Collections;
+import java.util.Collection;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Footprint;
@@ -134,6 +136,19 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     /** Returns a queue's backlog, or empty if no command has been applied to the queue yet. */
     public Optional<Backlog> findStored(QueueId queue) {
         return Optional.ofNullable(byId.get(queue));
+    }
+
+    /** Returns a read-only view of the stored backlogs. */
+    public Collection<Backlog> stored() {
+        return Collections.unmodifiableCollection(byId.values());
+    }
+
+    @StateMachineOnly
+    public void replacePlainReason(QueueId queue, long offset, String reason) {
+        findStored(queue).ifPresent(backlog -> {
+            backlog.replacePlainReason(offset, reason);
+            changed.add(backlog);
+        });
     }
 
     public Footprint footprint() {

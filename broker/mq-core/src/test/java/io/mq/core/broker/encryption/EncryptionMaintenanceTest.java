@@ -1,5 +1,8 @@
 package io.mq.core.broker.encryption;
 
+import io.mq.core.command.group.CommitOffsetCommand;
+import io.mq.core.message.EncryptedText;
+import io.mq.core.message.TopicKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.shard.Shard;
@@ -61,6 +64,25 @@ class EncryptionMaintenanceTest {
         maintenance.step();
         maintenance.encryptStored(1 << 20, () -> false);
         return shards.tasks().problems();
+    }
+
+    @Test
+    void textIsRefusedIfItIsPlainOrItsKeyWasNotCommitted() {
+        Topic topic = shard.journal()
+                .submit(new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 4096, ShardDataFixture.NOW))
+                .join()
+                .topic();
+        EncryptionMaintenance.switchMasterKey(shard, newKey).join();
+        TopicKey lost = keyring.create(topic.id(), newKey);
+        String encrypted = EncryptedText.encrypt("text", "g", topic.partition(0), lost.id(), keyring.cipher(lost));
+
+        for (String text : List.of("plain", encrypted)) {
+            assertThat(shard.journal()
+                            .submit(new CommitOffsetCommand("g", topic.partition(0), 0, text, ShardDataFixture.NOW)))
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .withMessageContaining("nothing was stored; retry");
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.mq.core.broker.transaction;
 
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.metadata.MetadataMemory;
 import io.mq.core.broker.metrics.BrokerListener;
@@ -93,6 +94,8 @@ final class SimulatedShards implements AutoCloseable {
             Shards all = new Shards(
                     IntStream.range(0, shards.size()).mapToObj(this::connect).toList(), needsBarriers);
             StateMemory memory = new StateMemory(all.state(), new MemoryAccount(Share.QUEUE_STATE, 1 << 20));
+            Keyring keyring = new Keyring(List.of(), random);
+            BatchEncryptor encryptor = new BatchEncryptor(keyring);
             Appender appender = new Appender(
                     all,
                     memory,
@@ -103,7 +106,7 @@ final class SimulatedShards implements AutoCloseable {
                                     new MemoryAccount(Share.METADATA, 1 << 20)),
                             new MemoryAccount(Share.JOURNAL, 1 << 20),
                             CLOCK),
-                    new BatchEncryptor(new Keyring(List.of(), random)),
+                    encryptor,
                     Durability.REPLICATED,
                     new DiskSpace(null, 0, () -> false),
                     new TrafficCounters(),
@@ -115,6 +118,7 @@ final class SimulatedShards implements AutoCloseable {
                     new Publisher(null, all, appender, LIMITS),
                     new BatchPublisher(all, appender, LIMITS, CLOCK),
                     appender,
+                    new TextEncryptor(all, keyring, encryptor),
                     memory);
             transactions = new TransactionOperations(
                     all,
