@@ -104,8 +104,8 @@ function Shred({ name }) {
     <${PlanDialog} title="Shred ${name}?" submit="Shred" name=${name} done=${done}
         send=${(_, step) => api.post(withQuery(path`topics/${name}/shred`, step))}>
       <p>
-        This deletes the topic and the keys that it is encrypted with. Copies of the data stay readable until you destroy
-        the master keys that are named afterwards.
+        This deletes the topic, its dead letters and the keys that they are encrypted with. Copies of the data stay
+        readable until you destroy the master keys that are named afterwards.
       </p>
     <//>`;
 }

@@ -1,13 +1,12 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.state.table.StateTable;
-import io.mq.core.state.group.GroupOffsets;
-import io.mq.core.state.queue.Backlogs;
-import java.util.ArrayList;
 import io.mq.core.state.encryption.TopicKeys;
+import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.schedule.ScheduleState;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import io.mq.core.state.transaction.Transactions;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -17,6 +16,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

@@ -1,7 +1,5 @@
 package io.mq.ejb.derby;
 
-import io.mq.core.command.encryption.EncryptTextsCommand;
-import io.mq.core.message.EncryptedText;
 import io.mq.batch.BatchCipher;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.Priority;
@@ -38,6 +36,7 @@ import io.mq.core.command.connection.ReleaseClaimCommand;
 import io.mq.core.command.deduplication.AppendOnceCommand;
 import io.mq.core.command.deduplication.ExpireIdsCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.command.encryption.EncryptTextsCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.command.group.AssignPartitionCommand;
 import io.mq.core.command.group.CommitOffsetCommand;
@@ -117,6 +116,7 @@ import io.mq.core.message.Claim;
 import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.DeliveryLimits;
+import io.mq.core.message.EncryptedText;
 import io.mq.core.message.GroupPause;
 import io.mq.core.message.GroupRecord;
 import io.mq.core.message.GroupSettings;
@@ -613,7 +613,8 @@ final class LargestCommands {
                 new UseMasterKeyCommand(MASTER_KEY_ID),
                 new AddTopicKeyCommand(key),
                 new CommitOffsetCommand(group, PARTITION, 2, metadata, NOW),
-                new EncryptTextsCommand(List.of(), List.of(new EncryptTextsCommand.Text(group, PARTITION, 2, metadata))),
+                new EncryptTextsCommand(
+                        List.of(), List.of(new EncryptTextsCommand.Text(group, PARTITION, 2, metadata))),
                 new EncryptPreparedCommand(
                         "mixed", 1, 0, List.of(EncryptedBatch.encrypt(batch(1), 1, 0, key.id(), none))),
                 // Enabling encryption has completed the partition's first segment.

@@ -58,7 +58,7 @@ public record ShreddedTopic(
                 ? ""
                 : "Other topics still need them: wait until mq_encryption_former_keys is 0 on all nodes.\n";
         return """
-                Topic '%s' is deleted, and master key %s is in use now. Older copies of the topic can be decrypted with:
+                Topic '%s' is deleted with its dead letters, and master key %s is in use now. Older copies of the topic can be decrypted with:
                 %s
                 %sOn each node in turn, remove these keys from the file, remove 'spare' from the key in use, and restart the node.
                 Then make a new backup, and destroy all copies of these keys and of older ones.

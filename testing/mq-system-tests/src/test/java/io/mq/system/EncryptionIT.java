@@ -1,6 +1,5 @@
 package io.mq.system;
 
-import io.mq.proto.CommitOffsetRequest;
 import static io.mq.system.ClusterServers.SOON;
 import static io.mq.system.ExpectedStatuses.outage;
 import static io.mq.system.RecordingCall.soon;
@@ -15,6 +14,7 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.mq.embedded.EmbeddedBroker;
+import io.mq.proto.CommitOffsetRequest;
 import io.mq.proto.DeliveryState;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ListQueuedMessagesRequest;

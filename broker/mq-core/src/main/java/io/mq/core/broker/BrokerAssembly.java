@@ -1,6 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.encryption.TextSweep;
 import io.mq.core.broker.backup.Snapshots;
 import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.client.Clients;
@@ -8,6 +7,7 @@ import io.mq.core.broker.compaction.CompactedGaps;
 import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.connection.Connections;
 import io.mq.core.broker.connection.Destinations;
+import io.mq.core.broker.encryption.TextSweep;
 import io.mq.core.broker.group.Consumers;
 import io.mq.core.broker.maintenance.BrokerMaintenance;
 import io.mq.core.broker.shard.BrokerPlatform;

@@ -1,8 +1,8 @@
 package io.mq.core.broker;
 
-import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.encryption.BatchEncryptor;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Shredder;

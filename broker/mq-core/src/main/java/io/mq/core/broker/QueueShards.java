@@ -1,10 +1,9 @@
 package io.mq.core.broker;
 
-import io.mq.core.message.QueueId;
-import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.compaction.CompactionConflicts;
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.group.ConsumerAdmission;
 import io.mq.core.broker.group.GroupActivity;
 import io.mq.core.broker.group.GroupConfigurer;
@@ -22,6 +21,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.context.Outages;
 import io.mq.core.queue.context.PendingAppends;
@@ -114,7 +114,8 @@ final class QueueShards implements QueueHost {
     @Override
     public String readReason(QueueId queue, String stored) {
         return texts.decrypt(queue.group(), queue.partition(), stored)
-                .orElseThrow(() -> BrokerException.notLeading("the topic is currently unavailable on this node; retry"));
+                .orElseThrow(
+                        () -> BrokerException.notLeading("the topic is currently unavailable on this node; retry"));
     }
 
     @Override

@@ -54,6 +54,14 @@ public final class Names {
                 : Optional.empty();
     }
 
+    /** Returns whether a topic is {@code origin}, its dead-letter topic, the dead-letter topic of that, and so on. */
+    public static boolean descendsFrom(String topic, String origin) {
+        return topic.equals(origin)
+                || originOfDeadLetters(topic)
+                        .filter(parent -> descendsFrom(parent, origin))
+                        .isPresent();
+    }
+
     private static boolean isValid(String name, int charsMax) {
         if (name.isEmpty() || name.length() > charsMax || name.equals(".") || name.equals("..")) {
             return false;

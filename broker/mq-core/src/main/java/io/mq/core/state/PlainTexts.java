@@ -1,10 +1,10 @@
 package io.mq.core.state;
 
+import io.mq.core.backlog.Item;
 import io.mq.core.command.encryption.EncryptTextsCommand;
 import io.mq.core.command.encryption.EncryptTextsCommand.Text;
 import io.mq.core.command.queue.RestoreQueueCommand;
 import io.mq.core.command.queue.SettleCommand;
-import io.mq.core.backlog.Item;
 import io.mq.core.message.EncryptedText;
 import io.mq.core.message.QueueId;
 import io.mq.core.state.group.GroupOffset;
@@ -33,7 +33,8 @@ public final class PlainTexts {
                 .before(
                         RestoreQueueCommand.class,
                         restore -> restore.failed()
-                                .forEach(each -> requireStorable(restore.queue(), each.failure().reason())));
+                                .forEach(each -> requireStorable(
+                                        restore.queue(), each.failure().reason())));
     }
 
     private void requireStorable(QueueId queue, String reason) {

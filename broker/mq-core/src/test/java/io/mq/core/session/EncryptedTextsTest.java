@@ -1,20 +1,20 @@
 package io.mq.core.session;
 
-import io.mq.batch.Record;
-import io.mq.core.message.DeduplicationId;
-import io.mq.core.message.Due;
-import io.mq.core.broker.publish.PublishRequest;
-import io.mq.batch.Records;
-import io.mq.core.broker.transaction.TransactionRequest;
-import io.mq.core.message.DeliveryState;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.batch.Record;
+import io.mq.batch.Records;
 import io.mq.core.backlog.Cause;
+import io.mq.core.broker.publish.PublishRequest;
+import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.queue.RestoreQueueCommand.State;
+import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.DeliveryState;
+import io.mq.core.message.Due;
 import io.mq.core.message.EncryptedText;
 import io.mq.core.message.PartitionId;
 import io.mq.core.queue.admin.FailureFilter;

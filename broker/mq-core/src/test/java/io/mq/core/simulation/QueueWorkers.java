@@ -1,8 +1,8 @@
 package io.mq.core.simulation;
 
-import io.mq.core.backlog.Item;
 import io.mq.batch.Record;
 import io.mq.core.backlog.Cause;
+import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.command.queue.RestoreQueueCommand.OffsetRange;
 import io.mq.core.command.queue.RestoreQueueCommand.State;
@@ -294,7 +294,8 @@ final class QueueWorkers {
         } else {
             group.mayHaveDropped(message);
         }
-        FailedMessage dead = new FailedMessage(offset, State.DEAD, 1, Optional.of(Cause.REJECTED), REASON, Instant.EPOCH);
+        FailedMessage dead =
+                new FailedMessage(offset, State.DEAD, 1, Optional.of(Cause.REJECTED), REASON, Instant.EPOCH);
         world.call(
                 "restore " + message + " as " + (isDead ? "dead" : "finished") + " for " + group,
                 broker -> broker.queues()
@@ -375,7 +376,8 @@ final class QueueWorkers {
         return reply.toOptional().stream()
                 .flatMap(listing -> listing.messages().stream())
                 .peek(listed -> Violation.require(
-                        List.of("", REASON, Item.DAMAGED_REASON).contains(listed.explanation().reason()),
+                        List.of("", REASON, Item.DAMAGED_REASON)
+                                .contains(listed.explanation().reason()),
                         "a failure reason has changed",
                         listed.explanation()))
                 .map(ListedMessage::message)

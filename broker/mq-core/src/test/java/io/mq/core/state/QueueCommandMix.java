@@ -1,11 +1,11 @@
 package io.mq.core.state;
 
-import io.mq.core.command.encryption.EncryptTextsCommand;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.command.Command;
 import io.mq.core.command.deduplication.AppendOnceCommand;
 import io.mq.core.command.deduplication.ExpireIdsCommand;
+import io.mq.core.command.encryption.EncryptTextsCommand;
 import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.command.group.SeekCommand;

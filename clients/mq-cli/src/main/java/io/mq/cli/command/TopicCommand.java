@@ -320,9 +320,9 @@ public record TopicCommand(CliInvocation call) {
 
     @Command(
             name = "shred",
-            description = "Permanently delete an encrypted topic and switch to a spare master key. Lists the"
-                    + " keys that you must destroy to make the topic unreadable in copies of the data"
-                    + " directory.")
+            description = "Permanently delete an encrypted topic with its dead-letter topics, and switch to a spare"
+                    + " master key. Lists the keys that you must destroy to make the topic unreadable in"
+                    + " copies of the data directory.")
     void shred(
             @Parameters(paramLabel = "TOPIC") String name,
             @Option(names = "--dry-run", description = "Show the effects, and change nothing.") boolean isDryRun) {

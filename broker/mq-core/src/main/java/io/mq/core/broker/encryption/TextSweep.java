@@ -1,7 +1,5 @@
 package io.mq.core.broker.encryption;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.encryption.EncryptTextsCommand;
@@ -15,7 +13,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** Encrypts the {@link PlainTexts} of the shards that this node leads, one command per shard at a time. */
@@ -55,7 +55,8 @@ public final class TextSweep {
                     && shard.state().keys().encryptsTexts()
                     && !shard.state().keys().areTextsEncrypted()
                     && busy.add(shard.number())) {
-                var unused = task.track("shard " + shard.number(), () -> advance(shard).thenRun(() -> {}))
+                var unused = task.track(
+                                "shard " + shard.number(), () -> advance(shard).thenRun(() -> {}))
                         .whenComplete((done, failure) -> busy.remove(shard.number()));
             }
         }
@@ -67,7 +68,8 @@ public final class TextSweep {
         if (!reasons.isEmpty()) {
             return encryptReasons(shard, encrypt(shard, reasons.iterator()));
         }
-        List<Text> metadata = encrypt(shard, plain.metadata().limit(TEXTS_MAX).toList().iterator());
+        List<Text> metadata =
+                encrypt(shard, plain.metadata().limit(TEXTS_MAX).toList().iterator());
         if (!metadata.isEmpty()) {
             return shard.journal().submit(new EncryptTextsCommand(List.of(), metadata));
         }

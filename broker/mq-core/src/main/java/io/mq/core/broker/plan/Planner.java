@@ -68,22 +68,31 @@ public final class Planner {
     }
 
     public CompletableFuture<List<Effect>> ofDeletion(TopicDescription description) {
-        Topic topic = description.topic();
-        boolean isCompacted = topic.config().isCompacted();
+        return ofDeletion(List.of(description));
+    }
+
+    /** @param descriptions a topic, followed by any of its dead-letter topics */
+    public CompletableFuture<List<Effect>> ofDeletion(List<TopicDescription> descriptions) {
+        Topic first = descriptions.get(0).topic();
         return compute(() -> {
             GroupLosses losses = new GroupLosses(state);
             PlanScan scan = newScan();
-            readersOf(state, topic).forEach(group -> addAll(group, topic, scan, losses));
-            for (int i = 0; i < topic.partitions(); i++) {
-                addDeadLetters(state, topic, topic.partition(i), Long.MAX_VALUE, losses);
+            List<Effect> effects = new ArrayList<>();
+            for (TopicDescription description : descriptions) {
+                Topic topic = description.topic();
+                readersOf(state, topic).forEach(group -> addAll(group, topic, scan, losses));
+                int schedules = shards.catalog().state().schedules().of(topic).size();
+                effects.addAll(List.of(
+                        new Effect(Kind.TOPIC, 1, "Deletes topic '%s'.".formatted(topic.name())),
+                        deletes(description.messages(), topic.config().isCompacted()),
+                        Effect.of(Kind.SCHEDULED, description.scheduled(), "scheduled message", "Deletes {}."),
+                        Effect.of(Kind.SCHEDULES, schedules, "repeating schedule", "Deletes {}.")));
             }
-            int schedules = shards.catalog().state().schedules().of(topic).size();
-            List<Effect> effects = new ArrayList<>(List.of(
-                    new Effect(Kind.TOPIC, 1, "Deletes topic '%s'.".formatted(topic.name())),
-                    deletes(description.messages(), isCompacted),
-                    Effect.of(Kind.SCHEDULED, description.scheduled(), "scheduled message", "Deletes {}."),
-                    Effect.of(Kind.SCHEDULES, schedules, "repeating schedule", "Deletes {}."),
-                    reachOf(Stream.of(topic))));
+            // The dead letters in the later topics have been counted with the groups that failed on them.
+            for (int i = 0; i < first.partitions(); i++) {
+                addDeadLetters(state, first, first.partition(i), Long.MAX_VALUE, losses);
+            }
+            effects.add(reachOf(descriptions.stream().map(TopicDescription::topic)));
             effects.addAll(losses.effects(isGroupVisible));
             return effects;
         });

@@ -70,7 +70,13 @@ public final class Publisher {
             if (topics.find(topic.name() + Names.DEAD_LETTER_SUFFIX).isEmpty()) {
                 appender.requireAppendable(request.due());
             }
-            return topics.createDeadLetterTopic(topic).thenCompose(dlq -> append(dlq, OptionalInt.of(0), request));
+            return topics.createDeadLetterTopic(topic).thenCompose(dlq -> {
+                // A shred of the topic may have finished before its dead-letter topic was created.
+                if (topics.find(topic.id()).isEmpty()) {
+                    throw BrokerException.topicDeleted(topic.name());
+                }
+                return append(dlq, OptionalInt.of(0), request);
+            });
         }
         requireWithinLimits(topic, request.record());
         Expiry.requireValid(request.record().headers());

@@ -6,14 +6,17 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Names;
 import io.mq.core.message.Topic;
+import io.mq.core.state.topic.Catalog;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes a topic and makes all remaining copies of it unreadable (crypto-shredding).
+ * Deletes a topic with its dead-letter topics, and makes all remaining copies of them unreadable (crypto-shredding).
  *
  * <p>A topic's messages are encrypted with a topic key, which is in turn encrypted with the master key. Deleting the
  * topic is not enough, because logs, checkpoints and backups still contain the encrypted topic key. So the cluster also
@@ -45,12 +48,12 @@ public final class Shredder {
     }
 
     /**
-     * Deletes a topic and rotates the master key. All nodes must use encryption and have a spare master key. Otherwise
+     * Deletes the {@linkplain #topicsOf topics} and rotates the master key. All nodes must use encryption and have a spare master key. Otherwise
      * the call fails with {@link Reason#MASTER_KEY_MISSING} and deletes nothing.
      */
     public CompletableFuture<Shredded> shred(String name) {
         return preview(name)
-                .thenCompose(valid -> topics.delete(name))
+                .thenCompose(valid -> deleteAll(name))
                 .thenCompose(deleted -> changeMasterKey(name))
                 .thenCompose(masterKeyId ->
                         awaitRotation(POLLS_MAX).thenApply(isComplete -> result(name, masterKeyId, isComplete)));
@@ -59,11 +62,62 @@ public final class Shredder {
     /** Returns or fails as {@link #shred} would, but changes nothing. */
     public CompletableFuture<Shredded> preview(String name) {
         return shards.caughtUp().thenApply(done -> {
-            Topic topic = shards.state().requireTopic("name", name);
+            List<Topic> doomed = requireTopicsOf(name);
             long spare = requireSpareKey();
-            requireNoPlainObjects(topic);
+            doomed.forEach(this::requireNoPlainObjects);
             return result(name, spare, false);
         });
+    }
+
+    /**
+     * Returns the topics that a shred deletes, in that order: the named one, its dead-letter topic, the dead-letter
+     * topic of that, and so on. Any of them may be missing, even the first, so a repeated shred finishes an interrupted
+     * one.
+     */
+    public List<Topic> topicsOf(String name) {
+        // The catalog also has a new dead-letter topic that has not reached all shards yet.
+        return shards.catalog().state().catalog().topics().stream()
+                .filter(topic -> Names.descendsFrom(topic.name(), name))
+                .sorted(Comparator.comparing(Topic::name))
+                .toList();
+    }
+
+    /** Like {@link #topicsOf}, but throws {@link Reason#TOPIC_NOT_FOUND} if there is none. */
+    public List<Topic> requireTopicsOf(String name) {
+        List<Topic> found = topicsOf(name);
+        if (found.isEmpty()) {
+            throw Catalog.notFound("name", name);
+        }
+        return found;
+    }
+
+    /**
+     * Deletes the first topic, and then the others. Each goes before the next is looked up, because a failing message
+     * can create or fill a dead-letter topic for as long as its own topic exists.
+     */
+    private CompletableFuture<Void> deleteAll(String name) {
+        Topic first = requireTopicsOf(name).get(0);
+        return delete(first)
+                .thenCompose(deleted -> deleteAfter(first).exceptionally(failure -> {
+                    throw BrokerException.of(
+                            Reason.OUTCOME_UNKNOWN,
+                            "topic '%s' is deleted, but its dead letters may remain, and the master key was not rotated (%s); shred it again, or rotate the key if no topic is left"
+                                    .formatted(
+                                            first.name(),
+                                            Failures.cause(failure).getMessage()));
+                }));
+    }
+
+    private CompletableFuture<Void> deleteAfter(Topic deleted) {
+        return shards.caughtUp()
+                .thenCompose(done -> topicsOf(deleted.name() + Names.DEAD_LETTER_SUFFIX).stream()
+                        .findFirst()
+                        .map(next -> delete(next).thenCompose(this::deleteAfter))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+    }
+
+    private CompletableFuture<Topic> delete(Topic topic) {
+        return shards.deletions().submitRequested("topic '" + topic.name() + "'", () -> topics.deletePermitted(topic));
     }
 
     /** Objects are never rewritten, so those uploaded before encryption stay readable without any key. */

@@ -1,8 +1,8 @@
 package io.mq.core.broker.transaction;
 
-import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.publish.Appender;
 import io.mq.core.broker.publish.BatchPublisher;
 import io.mq.core.broker.publish.PartitionChooser;

@@ -1,6 +1,5 @@
 package io.mq.core.command.codec;
 
-import io.mq.core.command.encryption.EncryptTextsCommand;
 import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandType;
@@ -15,6 +14,7 @@ import io.mq.core.command.connection.ReleaseClaimCommand;
 import io.mq.core.command.deduplication.AppendOnceCommand;
 import io.mq.core.command.deduplication.ExpireIdsCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.command.encryption.EncryptTextsCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.command.group.AssignPartitionCommand;
 import io.mq.core.command.group.CommitOffsetCommand;

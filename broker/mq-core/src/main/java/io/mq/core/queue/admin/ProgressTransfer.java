@@ -110,7 +110,8 @@ public final class ProgressTransfer {
     private CompletableFuture<Integer> submit(
             Topic topic, QueueId queue, List<FailedMessage> failed, List<OffsetRange> finished) {
         List<String> reasons = failed.stream()
-                .map(each -> context.host().storableReason(topic, queue, Packer.asStored(each.reason(), REASON_CHARS_MAX)))
+                .map(each ->
+                        context.host().storableReason(topic, queue, Packer.asStored(each.reason(), REASON_CHARS_MAX)))
                 .toList();
         StateMemory.Claim claim = context.memory().claim();
         List<Failure> failures = IntStream.range(0, failed.size())

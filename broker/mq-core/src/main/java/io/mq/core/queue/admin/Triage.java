@@ -1,6 +1,5 @@
 package io.mq.core.queue.admin;
 
-import io.mq.core.message.QueueId;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
@@ -8,6 +7,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.RedriveCommand.Step;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.state.topic.Catalog;

@@ -1,7 +1,7 @@
 package io.mq.core.queue.context;
 
-import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Item;
 import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
@@ -95,7 +95,8 @@ public record QueueContext(
      * this may block on a disk read.
      */
     public String reasonOf(QueueId queue, Item item) {
-        return records.findDeadLetterReason(item).orElseGet(() -> host.readReason(queue, item.attributes().reason()));
+        return records.findDeadLetterReason(item)
+                .orElseGet(() -> host.readReason(queue, item.attributes().reason()));
     }
 
     DownloadWaits downloads() {

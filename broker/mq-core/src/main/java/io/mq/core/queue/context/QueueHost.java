@@ -1,6 +1,5 @@
 package io.mq.core.queue.context;
 
-import io.mq.core.message.QueueId;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.Command;
@@ -9,6 +8,7 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
 import io.mq.core.task.BackgroundTasks;
 import java.util.Collection;

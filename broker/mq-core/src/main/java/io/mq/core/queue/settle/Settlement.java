@@ -1,6 +1,5 @@
 package io.mq.core.queue.settle;
 
-import java.util.function.UnaryOperator;
 import io.mq.core.backlog.Item;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
@@ -15,6 +14,7 @@ import io.mq.core.queue.context.QueueContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * A consumer's request to settle a leased message, for example with an ack or a nack.

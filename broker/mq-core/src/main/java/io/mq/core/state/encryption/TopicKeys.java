@@ -1,15 +1,15 @@
 package io.mq.core.state.encryption;
 
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.message.EncryptedText;
 import static io.mq.core.state.table.ColumnType.BYTES;
 import static io.mq.core.state.table.ColumnType.INT;
 import static io.mq.core.state.table.ColumnType.LONG;
 
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.EncryptedText;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicKey;
 import io.mq.core.state.part.CommandHandlers;

@@ -1,6 +1,5 @@
 package io.mq.core.state.group;
 
-import io.mq.core.state.encryption.TopicKeys;
 import static io.mq.core.state.table.ColumnType.LONG;
 import static io.mq.core.state.table.ColumnType.LONG_TEXT;
 import static io.mq.core.state.table.ColumnType.TEXT;
@@ -22,6 +21,7 @@ import io.mq.core.memory.Totals;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Topic;
+import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StateListener;

@@ -197,7 +197,8 @@ public final class KafkaGroupState implements StatePart {
                 .flatMap(each -> logs.find(each.partition()).stream().map(log -> toStored(command, each, log.state())))
                 .toList();
         wanted.forEach(each -> requireSettable(command, each));
-        wanted.forEach(each -> offsets.requireStorable(each.partition(), KafkaOffset.of(each).metadata()));
+        wanted.forEach(each ->
+                offsets.requireStorable(each.partition(), KafkaOffset.of(each).metadata()));
         admit(command.coordinator());
         wanted.forEach(offsets::set);
         return true;

@@ -1,8 +1,8 @@
 package io.mq.core.state.kafka;
 
-import java.util.function.UnaryOperator;
 import io.mq.core.state.group.GroupOffset;
 import java.math.BigInteger;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

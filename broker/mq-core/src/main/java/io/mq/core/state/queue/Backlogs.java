@@ -1,7 +1,5 @@
 package io.mq.core.state.queue;
 
-import java.util.Collections;
-import java.util.Collection;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Footprint;
@@ -46,6 +44,8 @@ import io.mq.core.storage.SegmentLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

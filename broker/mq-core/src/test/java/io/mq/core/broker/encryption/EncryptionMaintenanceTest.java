@@ -1,8 +1,5 @@
 package io.mq.core.broker.encryption;
 
-import io.mq.core.command.group.CommitOffsetCommand;
-import io.mq.core.message.EncryptedText;
-import io.mq.core.message.TopicKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.shard.Shard;
@@ -12,13 +9,16 @@ import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
+import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.config.Configuration;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.encryption.MasterSecrets;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.message.EncryptedText;
 import io.mq.core.message.Topic;
 import io.mq.core.message.TopicConfig;
+import io.mq.core.message.TopicKey;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.mq.core.broker.transaction;
 
-import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.encryption.BatchEncryptor;
+import io.mq.core.broker.encryption.TextEncryptor;
 import io.mq.core.broker.metadata.MetadataMemory;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.metrics.TrafficCounters;
