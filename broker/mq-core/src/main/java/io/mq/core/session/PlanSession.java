@@ -89,7 +89,9 @@ public final class PlanSession {
         authorizer.require(Operation.DELETE, Kind.TOPIC, name);
         return run(
                 confirmation,
-                () -> broker.caughtUp().thenCompose(done -> planDeletion("delete", name, List.of())),
+                () -> broker.caughtUp()
+                        .thenCompose(done ->
+                                planDeletion("delete", List.of(broker.topics().describe(name)), List.of())),
                 planned -> session.deleteTopic(name));
     }
 
@@ -103,18 +105,24 @@ public final class PlanSession {
                 confirmation,
                 () -> broker.shredder()
                         .preview(name)
-                        .thenCompose(preview -> planDeletion("shred", name, List.of(rotation))
+                        .thenCompose(preview -> planDeletion("shred", describeShredded(name), List.of(rotation))
                                 .thenApply(deletion -> new Planned<>(preview, deletion.plan()))),
                 planned -> session.shredTopic(name));
     }
 
-    private CompletableFuture<Planned<Topic>> planDeletion(String action, String name, List<Effect> further) {
-        TopicDescription description = broker.topics().describe(name);
-        Topic topic = description.topic();
-        return planner.ofDeletion(description).thenApply(effects -> {
+    private List<TopicDescription> describeShredded(String name) {
+        return broker.shredder().requireTopicsOf(name).stream()
+                .map(broker.topics()::describe)
+                .toList();
+    }
+
+    private CompletableFuture<Planned<Topic>> planDeletion(
+            String action, List<TopicDescription> topics, List<Effect> further) {
+        Topic first = topics.get(0).topic();
+        return planner.ofDeletion(topics).thenApply(effects -> {
             List<Effect> all = new ArrayList<>(effects);
             all.addAll(further);
-            return Planned.of(topic, Plan.of(Stream.of(action, topic.id(), name), all, ""));
+            return Planned.of(first, Plan.of(Stream.of(action, first.id(), first.name()), all, ""));
         });
     }
 

@@ -386,12 +386,16 @@ public final class Session {
     }
 
     /**
-     * Shreds a topic. Besides {@code delete} on the topic, this needs {@code alter} on the cluster, because shredding
-     * rotates the master key that all topics share.
+     * Shreds a topic with its dead-letter topics. Besides {@code delete} on each, this needs {@code alter} on the
+     * cluster, because shredding rotates the master key that all topics share.
      */
     public CompletableFuture<Shredded> shredTopic(String name) {
         requireMayShred(name);
-        Detail content = contentOf(name);
+        List<String> deadLetterTopics = broker.shredder().topicsOf(name + Names.DEAD_LETTER_SUFFIX).stream()
+                .map(Topic::name)
+                .toList();
+        Detail content = contentOf(name)
+                .and(Detail.of("dead-letter topics", deadLetterTopics).onlyIf(!deadLetterTopics.isEmpty()));
         return audited(
                 "shred",
                 Resource.topic(name),
@@ -403,6 +407,9 @@ public final class Session {
     void requireMayShred(String name) {
         authorizer.require(Operation.DELETE, Kind.TOPIC, name);
         requireOperator();
+        broker.shredder()
+                .topicsOf(name)
+                .forEach(topic -> authorizer.require(Operation.DELETE, Kind.TOPIC, topic.name()));
     }
 
     /** Returns the topics that are visible to the caller, sorted by name. */

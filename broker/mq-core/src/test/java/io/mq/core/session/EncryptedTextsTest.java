@@ -12,11 +12,15 @@ import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.queue.RestoreQueueCommand.State;
+import io.mq.core.error.Reason;
 import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
 import io.mq.core.message.EncryptedText;
 import io.mq.core.message.PartitionId;
+import io.mq.core.plan.Confirmation;
+import io.mq.core.plan.Effect;
+import io.mq.core.plan.Plan;
 import io.mq.core.queue.admin.FailureFilter;
 import io.mq.core.queue.admin.Listing;
 import io.mq.core.queue.admin.ProgressTransfer.FailedMessage;
@@ -221,6 +225,53 @@ class EncryptedTextsTest extends SessionFixture {
         assertTextsOfConsumersAreReadable();
         restartWithKeys(KEY);
         assertThat(storedSecrets()).isEmpty();
+    }
+
+    @Test
+    void shredTakesTheDeadLetterTopicsAndNeedsPermissionForEach() throws IOException {
+        restartWithKeys(KEY + ",spare " + OTHER_KEY);
+        fail(Action.REJECT, "SECRET-reject");
+        await().until(() -> fixture.broker().knowsTopics(List.of("news.dlq")));
+        fixture.create("news.dlq.dlq", 1);
+        fixture.create("news.dlq2", 1);
+        Session operator = user("olga", "operator");
+        deny("olga", "delete topic:news.dlq.dlq");
+
+        assertRefused(
+                Reason.PERMISSION_DENIED, () -> operator.shredTopic("news").join());
+        assertThat(admin.plans()
+                        .shredTopic("news", Confirmation.DRY_RUN)
+                        .join()
+                        .plan()
+                        .orElseThrow()
+                        .effects())
+                .extracting(Effect::text)
+                .contains("Deletes topic 'news'.", "Deletes topic 'news.dlq'.", "Deletes topic 'news.dlq.dlq'.");
+        admin.shredTopic("news").join();
+
+        assertThat(admin.topics()).extracting(each -> each.topic().name()).containsExactly("news.dlq2", "payroll");
+        assertThat(auditEvents)
+                .last()
+                .extracting(Audit.Event::detail)
+                .asString()
+                .contains("dead-letter topics: news.dlq, news.dlq.dlq");
+    }
+
+    @Test
+    void shredOfDeletedTopicTakesItsRemainingDeadLetters() throws IOException {
+        restartWithKeys(KEY + ",spare " + OTHER_KEY);
+        fixture.create("news.dlq", 1);
+        admin.deleteTopic("news").join();
+
+        Plan plan = admin.plans()
+                .shredTopic("news", Confirmation.DRY_RUN)
+                .join()
+                .plan()
+                .orElseThrow();
+        admin.shredTopic("news").join();
+
+        assertThat(plan.effects()).first().extracting(Effect::text).isEqualTo("Deletes topic 'news.dlq'.");
+        assertThat(admin.topics()).extracting(each -> each.topic().name()).containsExactly("payroll");
     }
 
     @Test

@@ -314,7 +314,6 @@ public final class KafkaGroups {
         }
     }
 
-    /** Any shard can skip the partition of a deleted topic. */
     private SetOffsetsCommand withStorableMetadata(Shard shard, SetOffsetsCommand set) {
         List<Offset> offsets = set.offsets().stream()
                 .map(each -> new Offset(
@@ -325,6 +324,7 @@ public final class KafkaGroups {
         return new SetOffsetsCommand(set.coordinator(), set.group(), offsets, set.mayRewind(), set.committedAt());
     }
 
+    /** Any shard can skip the partition of a deleted topic. */
     private Shard shardOf(PartitionId partition) {
         return shards.state()
                 .topic(partition.topicId())

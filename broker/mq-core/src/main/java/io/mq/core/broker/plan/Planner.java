@@ -67,10 +67,6 @@ public final class Planner {
         return new PlanScan(state, context, isTopicReadable);
     }
 
-    public CompletableFuture<List<Effect>> ofDeletion(TopicDescription description) {
-        return ofDeletion(List.of(description));
-    }
-
     /** @param descriptions a topic, followed by any of its dead-letter topics */
     public CompletableFuture<List<Effect>> ofDeletion(List<TopicDescription> descriptions) {
         Topic first = descriptions.get(0).topic();

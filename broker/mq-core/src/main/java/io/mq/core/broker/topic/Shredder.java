@@ -48,8 +48,8 @@ public final class Shredder {
     }
 
     /**
-     * Deletes the {@linkplain #topicsOf topics} and rotates the master key. All nodes must use encryption and have a spare master key. Otherwise
-     * the call fails with {@link Reason#MASTER_KEY_MISSING} and deletes nothing.
+     * Deletes the {@linkplain #topicsOf topics} and rotates the master key. All nodes must use encryption and have a
+     * spare master key. Otherwise the call fails with {@link Reason#MASTER_KEY_MISSING} and deletes nothing.
      */
     public CompletableFuture<Shredded> shred(String name) {
         return preview(name)
