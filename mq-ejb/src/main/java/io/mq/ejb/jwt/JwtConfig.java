@@ -5,6 +5,8 @@ import io.mq.core.config.JwtSettings;
 import io.mq.core.config.RoleMapping;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +25,8 @@ record JwtConfig(
         String userClaim,
         String rolesClaim,
         RoleMapping roles) {
+
+    private static final Logger LOG = System.getLogger(JwtConfig.class.getName());
 
     /**
      * Reads the JWT settings. Returns empty if JWT authentication is not configured.
@@ -44,6 +48,11 @@ record JwtConfig(
         if (keys.isEmpty() && !Discovery.isPossible(issuer)) {
             throw bad("%s=%s is not an https URL without a query; use the iss claim of the provider's tokens, or set %s"
                     .formatted(JwtSettings.ISSUER.key(), issuer, JwtSettings.KEYS.key()));
+        }
+        if (roles.byProviderRole().isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    "The provider's roles grant nothing, because mq.access.jwt.roles maps none. List pairs such as mq-admins=admin");
         }
         String clientId = configuration.get(JwtSettings.CLIENT_ID);
         String audience = configuration.get(JwtSettings.AUDIENCE);

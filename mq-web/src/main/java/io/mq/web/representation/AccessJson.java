@@ -59,6 +59,9 @@ public final class AccessJson {
 
             List<String> roles,
 
+            @Schema(description = "The roles in the JWT, if mq.access.jwt.roles maps none of them")
+            List<String> unmappedRoles,
+
             @Schema(enumeration = {"off", "optional", "required"})
             String signIn,
 
@@ -69,6 +72,7 @@ public final class AccessJson {
             return new Me(
                     caller.isKnown() ? caller.name() : null,
                     sorted(caller.roles()),
+                    authorizer.unmappedRoles().isEmpty() ? null : sorted(authorizer.unmappedRoles()),
                     EnumNames.of(session.signIn()),
                     new Rights(
                             allowed(authorizer, Resource.Kind.CLUSTER, Optional.empty()),

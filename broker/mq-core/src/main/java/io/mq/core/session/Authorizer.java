@@ -302,6 +302,11 @@ public final class Authorizer {
         }
     }
 
+    /** Returns the roles in the caller's JWT if none of them is mapped, which explains a lack of permissions. */
+    public Set<String> unmappedRoles() {
+        return identity instanceof Identity.Named named && named.roles().isEmpty() ? named.denyOnlyRoles() : Set.of();
+    }
+
     /** Creates the error for a denied operation. The error does not reveal whether the resource exists. */
     private BrokerException refused(Operation operation, Resource resource) {
         String cause = known.permissions
@@ -353,9 +358,11 @@ public final class Authorizer {
         if (!caller.isKnown()) {
             return unknown();
         }
+        String cause =
+                unmappedRoles().isEmpty() ? "" : ", or to map one of your provider's roles in mq.access.jwt.roles";
         return BrokerException.of(
                 Reason.PERMISSION_DENIED,
-                "'%s' may not %s; ask an administrator for permission".formatted(caller.name(), action),
+                "'%s' may not %s; ask an administrator for permission%s".formatted(caller.name(), action, cause),
                 Map.of("operation", operation, "resource", resource));
     }
 

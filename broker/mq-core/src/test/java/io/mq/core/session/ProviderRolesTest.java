@@ -1,6 +1,7 @@
 package io.mq.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.Operation;
@@ -46,6 +47,20 @@ class ProviderRolesTest extends SessionFixture {
             assertThat(caller.allows(Operation.PUBLISH, Kind.TOPIC, "payroll")).isFalse();
             assertThat(caller.allows(Operation.CONSUME, Kind.TOPIC, "news")).isFalse();
         });
+    }
+
+    @Test
+    void refusalNamesTheMappingOnlyIfNoRoleIsMapped() {
+        Authorizer lee = forwarded(Identity.ofName("lee", Set.of(), Set.of("admin"), now.plusSeconds(60)))
+                .authorizer();
+        Authorizer kim = forwarded(kim()).authorizer();
+
+        assertThat(lee.unmappedRoles()).containsExactly("admin");
+        assertThatThrownBy(() -> lee.require(Operation.CONSUME, Kind.TOPIC, "news"))
+                .hasMessageContaining("mq.access.jwt.roles");
+        assertThat(kim.unmappedRoles()).isEmpty();
+        assertThatThrownBy(() -> kim.require(Operation.CONSUME, Kind.TOPIC, "news"))
+                .hasMessageEndingWith("for permission");
     }
 
     private String createToken() {

@@ -42,6 +42,12 @@ public final class LoginCommand implements Runnable {
             store.use(Optional.of(context));
         }
         List<String> roles = me.texts("roles");
+        if (roles.isEmpty() && me.has("unmappedRoles")) {
+            call.shell()
+                    .printStatus(
+                            "mq: warning: your provider's roles (%s) grant nothing until mq.access.jwt.roles maps them"
+                                    .formatted(String.join(", ", me.texts("unmappedRoles"))));
+        }
         call.done(
                 Json.of("context", context)
                         .with("server", node.server())

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
 
 /**
  * Runs Keycloak on loopback, with TLS from a private CA, and sets it up as the manual says. The system property
- * {@code mq.system.keycloak} names the unpacked distribution. {@code .ci/nightly sso} provides it, and runs the classes
- * {@code Keycloak*Campaign} in a network namespace.
+ * {@code mq.system.keycloak} names the unpacked distribution. {@code .ci/nightly sso} provides it, and runs
+ * {@code KeycloakCampaign} in a network namespace.
  */
 public final class Keycloak implements AutoCloseable {
 
@@ -40,7 +40,8 @@ public final class Keycloak implements AutoCloseable {
     /** The lifetime of access tokens, which is short so that tests see renewals. */
     public static final Duration TOKEN_LIFETIME = Duration.ofSeconds(20);
 
-    private static final Path MANUAL = Path.of("../../docs/how-to/sign-in-with-a-provider.md");
+    static final String GUIDE = "sign-in-with-a-provider.md";
+
     private static final String MANUAL_CONSOLE = "https://mq.example.com:8080/";
     private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
@@ -104,7 +105,7 @@ public final class Keycloak implements AutoCloseable {
                             1,
                             "revokeRefreshToken",
                             true));
-            keycloak.admin("POST", "/it/clients", JsonParser.parseString(inManual("json")));
+            keycloak.admin("POST", "/it/clients", JsonParser.parseString(keycloak.inManual(GUIDE, "publicClient")));
             return keycloak;
         } catch (Exception | AssertionError e) {
             keycloak.close();
@@ -120,13 +121,17 @@ public final class Keycloak implements AutoCloseable {
         assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
     }
 
-    private static String inManual(String language) throws IOException {
-        return Pattern.compile("(?s)```" + language + "\n(.*?)```")
-                .matcher(Files.readString(MANUAL))
+    /** Returns the guide's code block that contains the text, with this provider's address and CA. */
+    String inManual(String guide, String text) throws IOException {
+        return Pattern.compile("(?s)```\\w+\n(.*?)```")
+                .matcher(Files.readString(Path.of("../../docs/how-to", guide)))
                 .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(text))
                 .findFirst()
                 .orElseThrow()
-                .group(1);
+                .replace("https://sso.example.com", url)
+                .replace("/etc/mq/company-ca.pem", authority.toString());
     }
 
     public String issuer() {
@@ -140,9 +145,7 @@ public final class Keycloak implements AutoCloseable {
 
     /** Returns the manual's settings for a node. They map {@code mq-admins} to admin and {@code shop-dev} to viewer. */
     public Map<String, String> settings() throws IOException {
-        return inManual("properties")
-                .replace("https://sso.example.com", url)
-                .replace("/etc/mq/company-ca.pem", authority.toString())
+        return inManual(GUIDE, "mq.access.jwt.issuer")
                 .lines()
                 .map(line -> line.split(" = ", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
@@ -153,7 +156,7 @@ public final class Keycloak implements AutoCloseable {
         admin(
                 "PUT",
                 "/it/clients/" + idOf("clients?clientId=mq"),
-                JsonParser.parseString(inManual("json").replace(MANUAL_CONSOLE, address)));
+                JsonParser.parseString(inManual(GUIDE, "publicClient").replace(MANUAL_CONSOLE, address)));
     }
 
     /** Adds a user with {@link #PASSWORD}, and creates the realm roles that do not exist. */
