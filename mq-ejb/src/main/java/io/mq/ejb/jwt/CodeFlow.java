@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 
 /**
  * The authorization code flow, as a public client. Calls only the endpoints that discovery has found. The ID token
- * authenticates nobody here: the browser presents the access token, which {@link JwtUsers} verifies as any other.
+ * only serves to sign out: the browser presents the access token, which {@link JwtUsers} verifies as any other.
  */
 final class CodeFlow implements SignInProvider {
 

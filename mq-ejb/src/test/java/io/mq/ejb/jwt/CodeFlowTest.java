@@ -103,7 +103,12 @@ class CodeFlowTest {
     }
 
     private String jwt(String audience, int minutes) throws Exception {
+        return jwt(audience, minutes, "Bearer");
+    }
+
+    private String jwt(String audience, int minutes, String type) throws Exception {
         JwtClaims claims = new JwtClaims();
+        claims.setClaim("typ", type);
         claims.setIssuer(mock.issuer());
         claims.setAudience(audience);
         claims.setSubject("zoe");
@@ -282,5 +287,17 @@ class CodeFlowTest {
                         .join()
                         .orElseThrow())
                 .hasParameter("id_token_hint", expired);
+    }
+
+    @Test
+    void idTokenOfKeycloakOnlyServesToSignOut() throws Exception {
+        SignInProvider provider = start();
+        String idToken = jwt("mq", 5, "ID");
+
+        assertThat(provider.end(Optional.empty(), Optional.of(idToken), CONSOLE)
+                        .join()
+                        .orElseThrow())
+                .hasParameter("id_token_hint", idToken);
+        assertThat(catchThrowable(() -> users.verify(idToken).join())).hasMessageContaining("is an ID token");
     }
 }

@@ -117,6 +117,11 @@ class KeycloakCampaign {
         assertThat((String) browser.run("return location.search + location.hash + document.cookie"))
                 .isEqualTo("#/topics/orders/settings");
         assertThat(api.get("access/tokens").toString()).doesNotContain("ada");
+        Object idToken =
+                browser.run("return JSON.parse(localStorage.getItem(`mq.provider:${location.origin}/`)).idToken");
+        assertThat(api.send("GET", "/api/v1/access/me", "", "Authorization", "Bearer " + idToken)
+                        .body())
+                .contains("is an ID token");
     }
 
     @Test
