@@ -87,6 +87,7 @@ nav:
           - how-to/run-a-node.md
           - how-to/run-a-cluster.md
           - how-to/secure-a-node.md
+          - how-to/sign-in-with-a-provider.md
           - how-to/encrypt-what-is-stored.md
           - how-to/use-tiered-storage.md
           - how-to/run-behind-a-proxy.md
