@@ -2134,7 +2134,7 @@ paths:
     patch:
       operationId: alterUser
       tags: [access]
-      summary: Change a password or roles; omitted members stay unchanged
+      summary: Change a password or roles, or revoke tokens; omitted members stay unchanged
       parameters:
         - { name: name, in: path, required: true, schema: { type: string }, description: The user }
       requestBody:
@@ -2152,6 +2152,7 @@ paths:
         '401': { $ref: '#/components/responses/SignIn' }
         '403': { $ref: '#/components/responses/Denied' }
         '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
         '429': { $ref: '#/components/responses/Busy' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
@@ -2159,9 +2160,13 @@ paths:
     delete:
       operationId: deleteUser
       tags: [access]
-      summary: Delete a user with their tokens and rules
+      summary: Delete a user with their tokens and rules, and lock the name out
       parameters:
         - { name: name, in: path, required: true, schema: { type: string }, description: The user }
+        - name: forget
+          in: query
+          description: "Free the name, also of a user who is already deleted. A certificate or JWT can then sign in under it again"
+          schema: { type: boolean, default: false }
       responses:
         '204':
           description: The user was deleted
@@ -2169,6 +2174,7 @@ paths:
         '401': { $ref: '#/components/responses/SignIn' }
         '403': { $ref: '#/components/responses/Denied' }
         '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
@@ -2205,6 +2211,7 @@ paths:
         '400': { $ref: '#/components/responses/Invalid' }
         '401': { $ref: '#/components/responses/SignIn' }
         '403': { $ref: '#/components/responses/Denied' }
+        '409': { $ref: '#/components/responses/Conflict' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
@@ -2222,6 +2229,7 @@ paths:
         '401': { $ref: '#/components/responses/SignIn' }
         '403': { $ref: '#/components/responses/Denied' }
         '404': { $ref: '#/components/responses/NotFound' }
+        '409': { $ref: '#/components/responses/Conflict' }
         '503': { $ref: '#/components/responses/Unavailable' }
         '504': { $ref: '#/components/responses/OutcomeUnknown' }
         default: { $ref: '#/components/responses/Problem' }
@@ -2362,6 +2370,10 @@ paths:
         - { name: user, in: query, schema: { type: string }, description: Defaults to the caller }
         - { name: operation, in: query, required: true, schema: { $ref: '#/components/schemas/Operation' }, description: The operation to check }
         - { name: resource, in: query, required: true, schema: { type: string }, description: "Such as topic:orders, group:billing or cluster" }
+        - name: providerRoles
+          in: query
+          description: "The user's roles from an identity provider, after mapping, separated by commas. mq knows them only for the caller"
+          schema: { type: string }
       responses:
         '200':
           description: The decision

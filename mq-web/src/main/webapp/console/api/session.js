@@ -108,11 +108,10 @@ export const hasToken = () => Boolean(stored().authorization?.startsWith('Bearer
 
 /** Sends the password in the place of the token, until the function is called that this resolves to. */
 export async function confirmPassword(password, onRefused) {
-  const before = stored().authorization;
   const authorization = basic(me.name, password);
   await api.get('access/me', { authorization });
   authorize(authorization, onRefused);
-  return () => authorize(before, leave);
+  return () => authorize(stored().authorization, leave);
 }
 
 export async function signOut() {

@@ -459,6 +459,23 @@ class AccessTest {
     }
 
     @Test
+    void passwordChangeListsTokensAndDeletionLocksTheName() {
+        var admin = AdminServiceGrpc.newBlockingStub(server.channel()).withInterceptors(signedIn("admin"));
+        var change = AlterUserRequest.newBuilder().setName("owner").setPassword("new");
+        var deletion = DeleteUserRequest.newBuilder().setName("owner");
+
+        assertThat(admin.alterUser(change.build()).getTokens(0).getLabel()).isEqualTo("narrow");
+        assertThat(admin.alterUser(change.setRevokeTokens(true).build()).getTokensList())
+                .isEmpty();
+        admin.deleteUser(deletion.build());
+        assertThat(admin.listUsers(ListUsersRequest.getDefaultInstance()).getDeletedList())
+                .containsExactly("owner");
+        admin.deleteUser(deletion.setForget(true).build());
+        assertThat(admin.listUsers(ListUsersRequest.getDefaultInstance()).getDeletedList())
+                .isEmpty();
+    }
+
+    @Test
     void lockedOutUserCannotKeepAConnectionRecordAlive() throws Exception {
         var stream = MessageQueueServiceGrpc.newBlockingV2Stub(server.channel())
                 .withInterceptors(signedIn("stranger"))

@@ -4,7 +4,7 @@ import { mayOnCluster } from '../../api/rights.js';
 import { me } from '../../api/session.js';
 import { Dialog, FormDialog } from '../../ui/dialog.js';
 import { Field, Form } from '../../ui/form.js';
-import { words } from '../../ui/format.js';
+import { sentence, words } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Badge, Notice } from '../../ui/parts.js';
 import { buttons } from '../../ui/table.js';
@@ -31,8 +31,9 @@ export const Rules = () => html`
       command="mq access allow alice publish 'topic:orders.*'" />`;
 
 function AddRule() {
-  async function add({ kind, name, operations, ...rest }) {
-    const added = await api.post('access/rules', { [kind]: name, operations: listOf(operations), ...rest });
+  async function add({ kind, name, operations, customRole, ...rest }) {
+    const rule = { [kind]: name, operations: listOf(operations), customRole: Boolean(customRole), ...rest };
+    const added = await api.post('access/rules', rule);
     return `Added ${added.rule}`;
   }
   return html`
@@ -41,6 +42,7 @@ function AddRule() {
       <${SubjectFields} />
       <${Field} name="operations" label="Operations" required hint="${OPERATIONS} Or all." />
       <${Field} name="resource" label="Resource" required hint="Such as topic:orders.*, group:%u-* or cluster." />
+      <label><input type="checkbox" name="customRole" /> A custom role, although its name resembles a built-in one</label>
     <//>`;
 }
 
@@ -50,12 +52,15 @@ export function Why() {
   return html`
     <${Dialog} title="Check a right">
       <${Form} submit="Check" action=${check} onInput=${() => setAnswer()}>
-        ${mayOnCluster('administer') && html`<${Field} name="user" label="User" initial=${me.name} required />`}
+        ${mayOnCluster('administer') && html`
+          <${Field} name="user" label="User" initial=${me.name} required />
+          <${Field} name="providerRoles" label="Provider roles" hint="Those of another user from single sign-on, with commas." />`}
         <${Field} name="operation" label="Operation" required hint=${OPERATIONS} />
         <${Field} name="resource" label="Resource" required hint="Such as topic:orders, group:billing or cluster." />
         ${answer && html`
           <${Notice} tone=${answer.allowed ? 'good' : 'warning'}
               text="${answer.allowed ? 'Allowed' : 'Denied'}: ${answer.rule ?? 'no rule is about it'}" />`}
+        ${answer?.note && html`<${Notice} text=${sentence(answer.note)} />`}
       <//>
     <//>`;
 }

@@ -1,7 +1,8 @@
 import { api, path } from '../../api/client.js';
-import { basic, me } from '../../api/session.js';
-import { FormDialog, Opener } from '../../ui/dialog.js';
+import { basic, me, signInWithPassword } from '../../api/session.js';
+import { FormDialog, openDialog, Opener } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
+import { time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
 import { Text } from '../../ui/parts.js';
 import { buttons } from '../../ui/table.js';
@@ -14,7 +15,7 @@ const COLUMNS = [
   buttons(user => html`
     <${Opener} class="small" aria-label="Edit ${user.name}" dialog=${EditUser} with=${{ user }}>Edit<//>
     <${DeleteButton} what="user ${user.name}" target=${path`access/users/${user.name}`}>
-      Their password and tokens stop working, and their open calls end.
+      Their password and tokens stop working, and their open calls end. Nobody can sign in under the name until it is added again.
     <//>`),
 ];
 
@@ -41,6 +42,26 @@ function AddUser() {
     <//>`;
 }
 
+/** A new password also ends the session of this browser, if it is the user's own. */
+async function afterPasswordChange({ name, tokens }, password) {
+  const isOwn = password && name === me.name;
+  if (isOwn) {
+    await signInWithPassword(name, password);
+  }
+  if (tokens?.length > 0) {
+    openDialog(RemainingTokens, { name, tokens, options: isOwn ? { authorization: basic(name, password) } : {} });
+  }
+}
+
+function RemainingTokens({ name, tokens, options }) {
+  const revoke = () => api.patch(path`access/users/${name}`, { revokeTokens: true }, options).then(() => `Revoked the tokens of ${name}`);
+  return html`
+    <${FormDialog} title="Revoke the tokens of ${name}?" submit="Revoke tokens" dismiss="Keep them" tone="danger" action=${revoke}>
+      <p>These tokens stay valid. If the old password was stolen, revoke them.</p>
+      <ul>${tokens.map(token => html`<li><${Text} value=${token.label} />, created ${time(token.createdAt)}</li>`)}</ul>
+    <//>`;
+}
+
 function EditUser({ user }) {
   async function save({ password, roles }) {
     const typed = rolesIn(roles);
@@ -50,13 +71,14 @@ function EditUser({ user }) {
     if (!hasOtherRoles && !password) {
       return 'Nothing was changed';
     }
-    await api.patch(path`access/users/${user.name}`, { password, ...(hasOtherRoles && { addRoles, removeRoles }) });
+    const saved = await api.patch(path`access/users/${user.name}`, { password, ...(hasOtherRoles && { addRoles, removeRoles }) });
+    await afterPasswordChange(saved, password);
     return `Saved ${user.name}`;
   }
   return html`
     <${FormDialog} title="Edit ${user.name}" submit="Save" action=${save}>
       <${Roles} roles=${user.roles} />
-      <${NewPassword} label="New password" hint="Empty to keep it. Tokens stay good, those of the console too." />
+      <${NewPassword} label="New password" hint="Empty to keep it. A new one ends the user's console sessions." />
     <//>`;
 }
 
@@ -69,7 +91,8 @@ export function ChangePassword() {
     if (password !== again) {
       throw new Error('the two new passwords differ; type them again');
     }
-    await api.patch(path`access/users/${me.name}`, { password }, { authorization: basic(me.name, current) });
+    const saved = await api.patch(path`access/users/${me.name}`, { password }, { authorization: basic(me.name, current) });
+    await afterPasswordChange(saved, password);
     return 'Changed your password';
   }
   return html`

@@ -151,6 +151,41 @@ class AccessTest {
     }
 
     @Test
+    void passwordChangeListsTokensAndDeletionLocksTheName() throws Exception {
+        put("robbed");
+        putNarrowToken("robbed");
+
+        assertThat(administer("PATCH", "users/robbed", "{'password': 'new'}")).contains("\"label\":\"narrow\"");
+        assertThat(administer("PATCH", "users/robbed", "{'password': 'new', 'revokeTokens': true}"))
+                .contains("\"tokens\":[]");
+        administer("DELETE", "users/robbed", "");
+        assertThat(administer("GET", "users", "")).containsPattern("\"deleted\":\\[[^]]*\"robbed\"");
+        administer("DELETE", "users/robbed?forget=true", "");
+        assertThat(administer("GET", "users", "")).doesNotContain("robbed");
+        assertThat(administer(
+                        "GET", "why?user=robbed&operation=publish&resource=topic:a&providerRoles=x,publisher", ""))
+                .contains("\"allowed\":true");
+    }
+
+    private static String administer(String method, String path, String json) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:%d/api/v1/access/%s"
+                .formatted(server.address().getPort(), path));
+        HttpRequest request = HttpRequest.newBuilder(uri)
+                .headers(
+                        "Authorization",
+                        basic("admin"),
+                        "Content-Type",
+                        "application/json",
+                        "Accept",
+                        "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
+                .build();
+        HttpResponse<String> response = CLIENT.send(request, BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isIn(200, 204);
+        return response.body();
+    }
+
+    @Test
     void rightsSayWhetherTheRequestedGroupMayBeAltered() throws Exception {
         put("worker", "consumer");
         deny("worker", Permission.parse("alter group:limited"));

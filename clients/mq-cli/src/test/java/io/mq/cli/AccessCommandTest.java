@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AccessCommandTest extends WithRecordingNode {
 
@@ -26,8 +27,44 @@ class AccessCommandTest extends WithRecordingNode {
     }
 
     @Test
-    void passwordFileIsReadWithoutTrailingNewline() throws IOException {
-        Files.writeString(mq.home().resolve("password"), "pass \"word\" \r\n");
+    void passwordChangeOnATerminalOffersToRevokeTheUsersTokens() throws IOException {
+        Files.writeString(mq.home().resolve("password"), "new");
+        responder = request -> """
+                {"tokens": [{"id": "1", "owner": "al", "label": "job", "createdAt": "today", "session": false},
+                            {"id": "2", "owner": "al", "label": "browser", "createdAt": "today", "session": true},
+                            {"id": "3", "owner": "bo", "label": "foreign", "createdAt": "today", "session": false}]}""";
+        String change = "user set-password al --new-password-file password";
+
+        assertThat(mq.onTerminal().run(change, "y\n").failed(0)).contains("job").doesNotContain("browser", "foreign");
+        mq.onTerminal().run(change, "n\n").ok();
+        mq.run(change).ok();
+        mq.run(change + " --revoke-tokens").ok();
+
+        String keeps = "PATCH /api/v1/access/users/al {\"password\":\"new\"}";
+        String revokes = keeps.replace("}", ",\"revokeTokens\":true}");
+        assertThat(requests)
+                .filteredOn(request -> request.startsWith("PATCH"))
+                .containsExactly(revokes, keeps, keeps, revokes);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            user revoke-tokens al                              | /users/al {"revokeTokens":true}
+            user delete al --forget                            | /users/al?forget=true
+            user add al --without-password --take-over         | "takeOver":true
+            access allow role:viewers describe a --custom-role | "customRole":true
+            access why al publish a --provider-role b,c        | providerRoles=b%2Cc
+            """)
+    void optionsReachTheNode(String command, String sent) {
+        mq.run(command).ok();
+
+        assertThat(requests).singleElement().asString().contains(sent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"%s", "%s\n", "%s\r\n", "%s\n\n", "\uFEFF%s\r\n\r\n"})
+    void passwordFileIsReadAsTyped(String form) throws IOException {
+        Files.writeString(mq.home().resolve("password"), form.replace("%s", "pass \"word\" "));
 
         mq.run("access add-user Zoë --role publisher,viewer --new-password-file password")
                 .ok();

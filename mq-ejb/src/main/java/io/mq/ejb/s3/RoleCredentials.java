@@ -1,5 +1,6 @@
 package io.mq.ejb.s3;
 
+import io.mq.core.config.ConfigText;
 import io.mq.core.objectstore.S3Config.Keys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +50,7 @@ final class RoleCredentials {
     private AssumeRoleWithWebIdentityRequest newRequest() {
         Path file = Path.of(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getStringValueOrThrow());
         try {
-            token = Files.readString(file).strip();
+            token = ConfigText.decode(Files.readAllBytes(file)).strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,24 +1,30 @@
 package io.mq.ejb.startup;
 
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessRule;
 import io.mq.core.access.Role;
 import io.mq.core.access.ScramVerifier;
 import io.mq.core.access.User;
+import io.mq.core.broker.AccessEntries;
 import io.mq.core.broker.Broker;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.access.EditAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand.Action;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
+import io.mq.core.config.ConfigText;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -38,17 +44,21 @@ final class FirstAdministrator {
 
     private static final long RETRY_SECONDS = 1;
 
+    private static final int TOKENS_LOGGED_MAX = 20;
+
     private final Broker broker;
     private final Path file;
     private final User user;
+    private final boolean revokesTokens;
     private final CompletableFuture<Void> stored = new CompletableFuture<>();
     private final Executor retryExecutor = CompletableFuture.delayedExecutor(
             RETRY_SECONDS, TimeUnit.SECONDS, ClusterThreads.boundedPool("mq-first-administrator", 1, 1));
 
-    private FirstAdministrator(Broker broker, Path file, User user) {
+    private FirstAdministrator(Broker broker, Path file, Properties values, boolean hasScram) {
         this.broker = broker;
         this.file = file;
-        this.user = user;
+        this.user = user(file, values, hasScram);
+        this.revokesTokens = Boolean.parseBoolean(values.getProperty("revoke-tokens"));
         broker.refusals().deferUntil(stored);
     }
 
@@ -64,20 +74,24 @@ final class FirstAdministrator {
     static void create(Broker broker, Optional<Path> given, boolean hasScram) {
         Path file = broker.status().dataDirectory().resolve(FILE);
         if (Files.exists(file)) {
-            new FirstAdministrator(broker, file, read(file, hasScram)).create();
+            new FirstAdministrator(broker, file, read(file), hasScram).create();
         } else {
-            given.ifPresent(path -> new FirstAdministrator(broker, path, read(path, hasScram)).createIfNoUsers());
+            given.ifPresent(path -> new FirstAdministrator(broker, path, read(path), hasScram).createIfNoUsers());
         }
     }
 
-    private static User read(Path file, boolean hasScram) {
+    private static Properties read(Path file) {
         Properties values = new Properties();
-        try (Reader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            values.load(in);
+        try {
+            values.load(new StringReader(ConfigText.decode(Files.readAllBytes(file))));
         } catch (IOException e) {
             throw new StartupException(
                     StartupFailure.BAD_CONFIGURATION, "cannot read %s: %s".formatted(file, e.getMessage()), e);
         }
+        return values;
+    }
+
+    private static User user(Path file, Properties values, boolean hasScram) {
         return new User(
                 value(file, values, "name"),
                 Optional.of(value(file, values, "hash")),
@@ -112,7 +126,7 @@ final class FirstAdministrator {
                 .user(user.name())
                 .filter(present -> present.origin().equals(user.origin()))
                 .isPresent();
-        var unused = (isDone ? CompletableFuture.completedFuture(false) : put(Expected.ANYTHING))
+        var unused = (isDone ? CompletableFuture.completedFuture(false) : regainAccess())
                 .thenRun(() -> stored.complete(null))
                 .thenRun(this::delete)
                 .exceptionally(failure -> tryAgain(failure, this::create));
@@ -125,7 +139,8 @@ final class FirstAdministrator {
     private void createIfNoUsers() {
         var unused = broker.caughtUp()
                 .thenCompose(done -> broker.accessEntries().policy().users().isEmpty()
-                        ? put(Expected.NOTHING)
+                                && !broker.accessEntries().policy().isDeleted(user.name())
+                        ? storable().thenCompose(entry -> broker.accessEntries().put(entry, Expected.NOTHING))
                         : CompletableFuture.completedFuture(false))
                 .thenAccept(isNew -> {
                     stored.complete(null);
@@ -136,16 +151,49 @@ final class FirstAdministrator {
                 .exceptionally(failure -> tryAgain(failure, this::createIfNoUsers));
     }
 
+    /** Stores the user, ends the sessions of a user of that name, and deletes the rules that would keep it out. */
+    private CompletableFuture<Boolean> regainAccess() {
+        AccessEntries entries = broker.accessEntries();
+        return storable()
+                .thenCompose(entry -> entries.caughtUp().thenCompose(done -> {
+                    EditAccessEntryCommand command =
+                            EditAccessEntryCommand.of(Action.REGAIN, entry).revokingTokens(revokesTokens);
+                    List<AccessRule> rules = command.against(entries.policy()).deleted().stream()
+                            .flatMap(key -> entries.policy().rule(key.name()).stream())
+                            .toList();
+                    return entries.edit(command).thenApply(isChanged -> {
+                        report(rules);
+                        return isChanged;
+                    });
+                }));
+    }
+
+    private void report(List<AccessRule> deletedRules) {
+        deletedRules.forEach(rule -> LOG.log(Level.WARNING, "Deleted the rule ''{0}'' to regain access", rule));
+        List<String> tokens = broker.accessEntries().policy().tokensOf(user.name()).stream()
+                .filter(token -> !token.isSession() && !revokesTokens)
+                .map(token -> "%s (%s)".formatted(token.id(), token.label()))
+                .toList();
+        if (!tokens.isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    "''{0}'' still has {1} API tokens, such as {2}. If the old password was stolen, run ''mq user revoke-tokens {0}''",
+                    user.name(),
+                    tokens.size(),
+                    String.join(", ", tokens.subList(0, Math.min(tokens.size(), TOKENS_LOGGED_MAX))));
+        }
+    }
+
     /**
-     * Stores the user. First raises the feature level if it is too low to support users, as it is for data written by
+     * Returns the user in a form that the cluster can store. First raises the feature level if it is too low to support users, as it is for data written by
      * an old version.
      */
-    private CompletableFuture<Boolean> put(Expected expected) {
+    private CompletableFuture<AccessEntry> storable() {
         CompletableFuture<?> ready = broker.status().featureLevel() < FeatureLevels.SECURITY
                 ? broker.cluster().upgrade()
                 : CompletableFuture.completedFuture(null);
         return ready.thenApply(done -> broker.accessEntries().supportsScram() ? user : user.withoutScram())
-                .thenCompose(storable -> broker.accessEntries().put(storable.toEntry(), expected));
+                .thenApply(User::toEntry);
     }
 
     private void delete() {

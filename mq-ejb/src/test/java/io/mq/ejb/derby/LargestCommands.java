@@ -589,7 +589,10 @@ final class LargestCommands {
                         new Secret("secret", "s".repeat(60)).toEntry(),
                         deleted)
                 .forEach(entry -> add(new PutAccessEntryCommand(entry, PutAccessEntryCommand.Expected.ANYTHING)));
-        add(new EditAccessEntryCommand(user.toEntry(), roles, Set.of(subject())));
+        add(EditAccessEntryCommand.alter(user.toEntry(), roles, Set.of(subject())));
+        AccessEntry former = new User(subject().substring(1), Optional.empty(), Set.of(), "").toEntry();
+        add(EditAccessEntryCommand.of(EditAccessEntryCommand.Action.CREATE, former));
+        add(EditAccessEntryCommand.of(EditAccessEntryCommand.Action.DELETE, former.key()));
         add(new DeleteAccessEntryCommand(deleted.key()));
     }
 

@@ -168,7 +168,7 @@ public final class AdminService extends AdminServiceImplBase {
         responses.compute(caller, () -> {
             ListUsersResponse.Builder response = ListUsersResponse.newBuilder();
             access.users().forEach(user -> response.addUsers(AccessMessages.toProto(user)));
-            return response.build();
+            return response.addAllDeleted(access.deletedUsers()).build();
         });
     }
 
@@ -181,7 +181,8 @@ public final class AdminService extends AdminServiceImplBase {
                         .createUser(
                                 request.getName(),
                                 request.hasPassword() ? Optional.of(request.getPassword()) : Optional.empty(),
-                                Set.copyOf(request.getRolesList())),
+                                Set.copyOf(request.getRolesList()),
+                                request.getTakeOver()),
                 AccessMessages::toProto);
     }
 
@@ -189,15 +190,7 @@ public final class AdminService extends AdminServiceImplBase {
     public void alterUser(AlterUserRequest request, StreamObserver<User> caller) {
         responses.send(
                 caller,
-                () -> auth.currentSession()
-                        .access()
-                        .alterUser(
-                                request.getName(),
-                                request.hasPassword() ? Optional.of(request.getPassword()) : Optional.empty(),
-                                request.hasRoles()
-                                        ? Optional.of(
-                                                Set.copyOf(request.getRoles().getNamesList()))
-                                        : Optional.empty()),
+                () -> auth.currentSession().access().alterUser(request.getName(), AccessMessages.change(request)),
                 AccessMessages::toProto);
     }
 
@@ -205,7 +198,9 @@ public final class AdminService extends AdminServiceImplBase {
     public void deleteUser(DeleteUserRequest request, StreamObserver<DeleteUserResponse> caller) {
         responses.send(
                 caller,
-                () -> auth.currentSession().access().deleteUser(request.getName()),
+                () -> request.getForget()
+                        ? auth.currentSession().access().forgetUser(request.getName())
+                        : auth.currentSession().access().deleteUser(request.getName()),
                 done -> DeleteUserResponse.getDefaultInstance());
     }
 
@@ -229,7 +224,8 @@ public final class AdminService extends AdminServiceImplBase {
                         .addRule(
                                 !rule.getDeny(),
                                 AccessMessages.subject(rule.getUser(), rule.getRole()),
-                                AccessMessages.permission(rule)),
+                                AccessMessages.permission(rule),
+                                request.getCustomRole()),
                 AccessMessages::toProto);
     }
 
@@ -312,6 +308,7 @@ public final class AdminService extends AdminServiceImplBase {
                 caller,
                 () -> AccessMessages.toProto(access.explain(
                         request.getUser().isEmpty() ? Optional.empty() : Optional.of(request.getUser()),
+                        Set.copyOf(request.getProviderRolesList()),
                         request.getOperation(),
                         request.getResource())));
     }

@@ -1,16 +1,19 @@
 package io.mq.grpc.wire;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.mq.core.access.AccessExplanation;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.Permission;
-import io.mq.core.access.Permissions.Decision;
 import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Subject;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.session.AccessAdministration.AlteredUser;
 import io.mq.core.session.AccessAdministration.NewToken;
+import io.mq.core.session.AccessAdministration.UserChange;
 import io.mq.core.session.Audit;
 import io.mq.proto.AccessRule;
+import io.mq.proto.AlterUserRequest;
 import io.mq.proto.Caller;
 import io.mq.proto.CreateTokenResponse;
 import io.mq.proto.ExplainAccessResponse;
@@ -21,6 +24,8 @@ import io.mq.proto.User;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -43,6 +48,21 @@ public final class AccessMessages {
                 .setHasPassword(user.passwordHash().isPresent())
                 .setHasScram(user.scram().isPresent())
                 .build();
+    }
+
+    public static UserChange change(AlterUserRequest request) {
+        return new UserChange(
+                request.hasPassword() ? Optional.of(request.getPassword()) : Optional.empty(),
+                request.hasRoles() ? Optional.of(Set.copyOf(request.getRoles().getNamesList())) : Optional.empty(),
+                Set.of(),
+                Set.of(),
+                request.getRevokeTokens());
+    }
+
+    public static User toProto(AlteredUser altered) {
+        User.Builder message = toProto(altered.user()).toBuilder();
+        altered.tokens().orElse(List.of()).forEach(token -> message.addTokens(toProto(token)));
+        return message.build();
     }
 
     public static AccessRule toProto(io.mq.core.access.AccessRule rule) {
@@ -105,6 +125,7 @@ public final class AccessMessages {
                 .setId(token.id())
                 .setOwner(token.owner())
                 .setLabel(token.label())
+                .setSession(token.isSession())
                 .setCreatedAt(Times.toProto(token.createdAt()));
         token.end().ifPresent(end -> message.setExpiresAt(Times.toProto(end)));
         token.limits().forEach(limit -> message.addLimits(limit.toString()));
@@ -118,10 +139,11 @@ public final class AccessMessages {
                 .build();
     }
 
-    public static ExplainAccessResponse toProto(Decision decision) {
+    public static ExplainAccessResponse toProto(AccessExplanation decision) {
         ExplainAccessResponse.Builder message =
                 ExplainAccessResponse.newBuilder().setAllowed(decision.isAllowed());
         decision.rule().ifPresent(rule -> message.setRule(toProto(rule)));
+        decision.note().ifPresent(message::setNote);
         return message.build();
     }
 

@@ -42,6 +42,7 @@ class StatusMappingTest {
             Map.entry(Reason.DURABILITY_NOT_AVAILABLE, Code.FAILED_PRECONDITION),
             Map.entry(Reason.NO_CLUSTER, Code.FAILED_PRECONDITION),
             Map.entry(Reason.NODE_NOT_READY, Code.FAILED_PRECONDITION),
+            Map.entry(Reason.LAST_ADMINISTRATOR, Code.FAILED_PRECONDITION),
             Map.entry(Reason.MAJORITY_AT_RISK, Code.FAILED_PRECONDITION),
             Map.entry(Reason.UPGRADE_UNFINISHED, Code.FAILED_PRECONDITION),
             Map.entry(Reason.SEQUENCE_GAP, Code.FAILED_PRECONDITION),

@@ -8,8 +8,9 @@ import java.util.HexFormat;
  *
  * @param password shown to the operator once, and never stored
  * @param scram the SCRAM verifier, which the node stores only if it has SCRAM enabled
+ * @param revokesTokens whether the node deletes the API tokens of an existing user of this name
  */
-record Administrator(String name, String password, String hash, String scram) {
+record Administrator(String name, String password, String hash, String scram, boolean revokesTokens) {
 
     /** The password alphabet, without easily confused characters such as 0 and o. */
     private static final String LETTERS = "23456789abcdefghjkmnpqrstuvwxyz";
@@ -33,7 +34,7 @@ record Administrator(String name, String password, String hash, String scram) {
     String properties() {
         byte[] id = new byte[ID_BYTES];
         new SecureRandom().nextBytes(id);
-        return "name=%s%nhash=%s%nscram=%s%nid=%s%n"
-                .formatted(name, hash, scram, HexFormat.of().formatHex(id));
+        return "name=%s%nhash=%s%nscram=%s%nid=%s%nrevoke-tokens=%s%n"
+                .formatted(name, hash, scram, HexFormat.of().formatHex(id), revokesTokens);
     }
 }

@@ -204,7 +204,10 @@ final class CertificateAuthorities implements Closeable {
     }
 
     private Signed read(Path store) throws IOException {
-        char[] password = Files.readString(folder.resolve(PASSWORD)).strip().toCharArray();
+        char[] password = Files.readString(folder.resolve(PASSWORD))
+                .replace("\uFEFF", "")
+                .strip()
+                .toCharArray();
         try (InputStream in = Files.newInputStream(store)) {
             KeyStore keys = KeyStore.getInstance("PKCS12");
             keys.load(in, password);

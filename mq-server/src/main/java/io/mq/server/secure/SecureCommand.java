@@ -68,6 +68,11 @@ public final class SecureCommand implements Callable<Integer> {
     @ArgGroup
     private ChangeOption change = new ChangeOption();
 
+    @Option(
+            names = "--revoke-tokens",
+            description = "With --new-administrator, also revoke the API tokens of an existing user of that name.")
+    private boolean revokesTokens;
+
     @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean isJsonWanted;
 
@@ -110,7 +115,7 @@ public final class SecureCommand implements Callable<Integer> {
         @Option(
                 names = "--new-administrator",
                 description = "Create another administrator at the next start of a secured node, to recover lost"
-                        + " access.")
+                        + " access. Deletes the rules that deny this user, or the role admin, 'administer'.")
         private boolean isNewAdministrator;
 
         @Option(
@@ -154,6 +159,9 @@ public final class SecureCommand implements Callable<Integer> {
         if (!hosts.isEmpty() && !hasCertificateForHosts) {
             throw usageError("--host applies only when node certificates are created");
         }
+        if (revokesTokens && !change.isNewAdministrator) {
+            throw usageError("--revoke-tokens applies only with --new-administrator");
+        }
         boolean hasAdministrator = !change.isRenewal && change.client == null;
         if (user != null && !hasAdministrator) {
             throw usageError("--user applies only when an administrator is created");
@@ -188,7 +196,7 @@ public final class SecureCommand implements Callable<Integer> {
                     Path.of(change.client + ".pem").toAbsolutePath());
         }
         if (change.isNewAdministrator) {
-            return securing.addAdministrator(name.orElse(DEFAULT_USER));
+            return securing.addAdministrator(name.orElse(DEFAULT_USER), revokesTokens);
         }
         if (change.isRenewal) {
             return securing.renew(authority.folders(), hosts);

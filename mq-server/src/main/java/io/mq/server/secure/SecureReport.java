@@ -39,6 +39,16 @@ final class SecureReport {
         return line("CA", file + "   (for clients to trust)");
     }
 
+    SecureReport tokens(boolean areRevoked) {
+        text.append(
+                areRevoked ? "\nIf this user exists, its console sessions and API tokens end at that start.\n" : """
+
+                        If this user exists, its console sessions end at that start. Its API tokens stay valid, and the
+                        node's log lists them. If the old password was stolen, repeat this command with --revoke-tokens.
+                        """);
+        return this;
+    }
+
     SecureReport hosts(HostNames hosts) {
         return line("Hosts", hosts.toString());
     }

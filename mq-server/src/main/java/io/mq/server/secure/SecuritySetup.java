@@ -82,7 +82,7 @@ final class SecuritySetup {
             next.put(certificates);
             next.putSettings();
             if (user.isPresent()) {
-                Administrator administrator = administrator(user.get());
+                Administrator administrator = administrator(user.get(), false);
                 next.put(administrator);
                 report.administrator(administrator);
             }
@@ -121,15 +121,16 @@ final class SecuritySetup {
 
     /** Writes a file from which the node creates an administrator at its next start. */
     @SuppressWarnings("try") // The lock only needs to be held.
-    SecureReport addAdministrator(String user) throws IOException, StartupFailedException {
+    SecureReport addAdministrator(String user, boolean revokesTokens) throws IOException, StartupFailedException {
         requireSecured();
         try (Closeable lock = lock()) {
-            Administrator administrator = administrator(user);
+            Administrator administrator = administrator(user, revokesTokens);
             folder.put(administrator);
             owner.chownWithFiles(folder.path());
             return new SecureReport("%s will have this administrator after its next start.".formatted(dataDirectory))
                     .administrator(administrator)
-                    .ca(folder.ca());
+                    .ca(folder.ca())
+                    .tokens(revokesTokens);
         }
     }
 
@@ -195,10 +196,14 @@ final class SecuritySetup {
         return report;
     }
 
-    private Administrator administrator(String user) throws StartupFailedException {
+    private Administrator administrator(String user, boolean revokesTokens) throws StartupFailedException {
         String password = Administrator.newPassword();
-        return new Administrator(user, password, (String) core.call(PASSWORDS, "hash", password.toCharArray()), (String)
-                core.call(SCRAM_VERIFIER, "hash", password.toCharArray()));
+        return new Administrator(
+                user,
+                password,
+                (String) core.call(PASSWORDS, "hash", password.toCharArray()),
+                (String) core.call(SCRAM_VERIFIER, "hash", password.toCharArray()),
+                revokesTokens);
     }
 
     /** Locks the data directory against both a running node and a node that is still starting. */

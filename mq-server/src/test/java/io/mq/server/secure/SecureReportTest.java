@@ -17,7 +17,8 @@ class SecureReportTest {
 
     @Test
     void reportHasOnlyPasswordAndNodeFileHasOnlyHash() {
-        Administrator administrator = new Administrator("admin", Administrator.newPassword(), "HASH", "SCRAM HASH");
+        Administrator administrator =
+                new Administrator("admin", Administrator.newPassword(), "HASH", "SCRAM HASH", false);
 
         assertThat(new SecureReport("title").administrator(administrator).text())
                 .contains(administrator.password())

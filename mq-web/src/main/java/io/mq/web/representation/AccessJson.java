@@ -1,16 +1,18 @@
 package io.mq.web.representation;
 
+import io.mq.core.access.AccessExplanation;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Permission;
-import io.mq.core.access.Permissions.Decision;
 import io.mq.core.access.Quota;
 import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
+import io.mq.core.session.AccessAdministration.AlteredUser;
 import io.mq.core.session.AccessAdministration.NewToken;
+import io.mq.core.session.AccessAdministration.UserChange;
 import io.mq.core.session.Audit;
 import io.mq.core.session.Authorizer;
 import io.mq.core.session.Session;
@@ -50,6 +52,10 @@ public final class AccessJson {
 
     private static List<String> sorted(Collection<String> names) {
         return List.copyOf(new TreeSet<>(names));
+    }
+
+    private static Set<String> setOf(List<String> names) {
+        return names == null ? Set.of() : Set.copyOf(names);
     }
 
     @Schema(requiredProperties = "roles")
@@ -123,43 +129,43 @@ public final class AccessJson {
                     description = "Omit for a user who authenticates only with a certificate or a token")
             String password,
 
-            List<String> roles) {
+            List<String> roles,
+
+            @Schema(description = "Confirms that rules with %u may give this user topics or groups of another user")
+            Boolean takeOver) {
 
         public Set<String> roleSet() {
-            return roles == null ? Set.of() : Set.copyOf(roles);
+            return setOf(roles);
         }
     }
 
     /** A request to change a user. Omitted fields stay unchanged. */
     @Schema(additionalProperties = Schema.False.class)
     public record AlterUser(
-            @Schema(format = "password") String password,
+            @Schema(format = "password", description = "Also ends the user's console sessions")
+            String password,
+
             @Schema(description = "Replaces all roles") List<String> roles,
 
             @Schema(nullable = true, description = "Adds roles, and keeps the others")
             List<String> addRoles,
 
             @Schema(nullable = true, description = "Removes roles, and keeps the others")
-            List<String> removeRoles) {
+            List<String> removeRoles,
 
-        public boolean editsRoles() {
-            boolean edits = addRoles != null || removeRoles != null;
-            if (edits && roles != null) {
+            @Schema(description = "Deletes all API tokens of the user")
+            Boolean revokeTokens) {
+
+        public UserChange read() {
+            if (roles != null && (addRoles != null || removeRoles != null)) {
                 throw Field.invalid("roles", "replaces all roles; omit either it, or addRoles and removeRoles");
             }
-            return edits;
-        }
-
-        public Set<String> added() {
-            return addRoles == null ? Set.of() : Set.copyOf(addRoles);
-        }
-
-        public Set<String> removed() {
-            return removeRoles == null ? Set.of() : Set.copyOf(removeRoles);
-        }
-
-        public Optional<Set<String>> roleSet() {
-            return Optional.ofNullable(roles).map(Set::copyOf);
+            return new UserChange(
+                    Optional.ofNullable(password),
+                    Optional.ofNullable(roles).map(Set::copyOf),
+                    setOf(addRoles),
+                    setOf(removeRoles),
+                    Boolean.TRUE.equals(revokeTokens));
         }
     }
 
@@ -170,19 +176,34 @@ public final class AccessJson {
             boolean hasPassword,
 
             @Schema(description = "Whether the password also works with SCRAM, for Kafka clients.")
-            boolean hasScram) {
+            boolean hasScram,
+
+            @Schema(description = "Only after a password change: the user's API tokens, which stay valid")
+            List<TokenDetails> tokens) {
 
         public static UserDetails of(User user) {
+            return of(new AlteredUser(user, Optional.empty()));
+        }
+
+        public static UserDetails of(AlteredUser altered) {
+            User user = altered.user();
             return new UserDetails(
                     user.name(),
                     sorted(user.roles()),
                     user.passwordHash().isPresent(),
-                    user.scram().isPresent());
+                    user.scram().isPresent(),
+                    altered.tokens()
+                            .map(tokens -> tokens.stream().map(TokenDetails::of).toList())
+                            .orElse(null));
         }
     }
 
     @Schema(requiredProperties = "users")
-    public record UserList(List<UserDetails> users) {}
+    public record UserList(
+            List<UserDetails> users,
+
+            @Schema(description = "The names of deleted users, under which nobody can sign in")
+            List<String> deleted) {}
 
     enum Effect {
         ALLOW,
@@ -332,7 +353,10 @@ public final class AccessJson {
                             "topic:NAME, group:NAME or cluster; NAME may end with an asterisk, and %u stands for the"
                                     + " user's name")
             @Required
-            String resource) {
+            String resource,
+
+            @Schema(description = "Confirms a new role whose name resembles a built-in role, such as consumers")
+            Boolean customRole) {
 
         public boolean allows() {
             return effect != Effect.DENY;
@@ -416,7 +440,10 @@ public final class AccessJson {
             String label,
             @Schema(format = "date-time") String createdAt,
             @Schema(format = "date-time") String expiresAt,
-            List<String> limits) {
+            List<String> limits,
+
+            @Schema(description = "Whether this is a console session, which ends when its owner's password changes")
+            boolean session) {
 
         public static TokenDetails of(AccessToken token) {
             return new TokenDetails(
@@ -425,7 +452,8 @@ public final class AccessJson {
                     token.label(),
                     token.createdAt().toString(),
                     token.end().map(Instant::toString).orElse(null),
-                    token.limits().stream().map(Permission::toString).toList());
+                    token.limits().stream().map(Permission::toString).toList(),
+                    token.isSession());
         }
     }
 
@@ -449,12 +477,16 @@ public final class AccessJson {
             boolean allowed,
 
             @Schema(description = "The deciding rule; absent if no rule applies")
-            String rule) {
+            String rule,
 
-        public static Explanation of(Decision decision) {
+            @Schema(description = "What else decides, or what the answer could not take into account")
+            String note) {
+
+        public static Explanation of(AccessExplanation decision) {
             return new Explanation(
                     decision.isAllowed(),
-                    decision.rule().map(AccessRule::toString).orElse(null));
+                    decision.rule().map(AccessRule::toString).orElse(null),
+                    decision.note().orElse(null));
         }
     }
 

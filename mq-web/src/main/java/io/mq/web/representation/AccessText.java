@@ -60,13 +60,17 @@ public class AccessText implements MessageBodyWriter<Record> {
             return shredded.text();
         }
         if (content instanceof Me me) {
-            return me.name() == null ? "not authenticated\n" : "%s %s\n".formatted(me.name(), me.roles());
+            return me.name() == null
+                    ? "not authenticated\n"
+                    : "%s %s\n".formatted(me.name(), me.roles())
+                            + line("Provider roles, none of which is mapped", me.unmappedRoles());
         }
         if (content instanceof UserList list) {
-            return table(List.of("user", "roles", "password"), list.users(), AccessText::row);
+            return table(List.of("user", "roles", "password"), list.users(), AccessText::row)
+                    + line("Deleted, and locked out", list.deleted());
         }
         if (content instanceof UserDetails user) {
-            return text(new UserList(List.of(user)));
+            return text(new UserList(List.of(user), List.of())) + remainingTokens(user);
         }
         if (content instanceof RuleList list) {
             return table(List.of("id", "rule"), list.rules(), rule -> List.of(rule.id(), rule.rule()));
@@ -105,7 +109,19 @@ public class AccessText implements MessageBodyWriter<Record> {
         Explanation why = (Explanation) content;
         String rule =
                 why.rule() == null ? "no rule applies, or the operation is outside the token's scope" : why.rule();
-        return "%s: %s\n".formatted(why.allowed() ? "allowed" : "not allowed", rule);
+        return "%s: %s\n".formatted(why.allowed() ? "allowed" : "not allowed", rule)
+                + line("Note", Stream.ofNullable(why.note()).toList());
+    }
+
+    private static String line(String title, List<String> items) {
+        return items == null || items.isEmpty() ? "" : "%s: %s\n".formatted(title, printable(String.join(", ", items)));
+    }
+
+    private static String remainingTokens(UserDetails user) {
+        return user.tokens() == null || user.tokens().isEmpty()
+                ? ""
+                : "\nThese tokens stay valid. If the old password was stolen, run 'mq user revoke-tokens'.\n"
+                        + text(new TokenList(user.tokens()));
     }
 
     private static <T> String table(List<String> header, List<T> items, Function<T, List<String>> row) {
@@ -157,7 +173,11 @@ public class AccessText implements MessageBodyWriter<Record> {
                         event.object(),
                         event.outcome(),
                         event.detail())
-                .map(text -> text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?"))
+                .map(AccessText::printable)
                 .toList();
+    }
+
+    private static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]", "?");
     }
 }

@@ -40,8 +40,11 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Manages users, rules, quotas and tokens. Every node serves these requests for the whole cluster. */
 @Path("access")
@@ -68,7 +71,8 @@ public class AccessResource {
     @Path("users")
     public CompletionStage<UserList> users() {
         return barrier.read(() -> new UserList(
-                session.access().users().stream().map(UserDetails::of).toList()));
+                session.access().users().stream().map(UserDetails::of).toList(),
+                session.access().deletedUsers()));
     }
 
     @POST
@@ -76,7 +80,12 @@ public class AccessResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> createUser(CreateUser user) {
         return responder.of(
-                session.access().createUser(user.name(), Optional.ofNullable(user.password()), user.roleSet()),
+                session.access()
+                        .createUser(
+                                user.name(),
+                                Optional.ofNullable(user.password()),
+                                user.roleSet(),
+                                Boolean.TRUE.equals(user.takeOver())),
                 created -> created(UserDetails.of(created)));
     }
 
@@ -84,18 +93,15 @@ public class AccessResource {
     @Path("users/{name}")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<UserDetails> alterUser(@PathParam("name") String name, AlterUser change) {
-        Optional<String> password = Optional.ofNullable(change.password());
-        return responder.of(
-                change.editsRoles()
-                        ? session.access().alterUser(name, password, change.added(), change.removed())
-                        : session.access().alterUser(name, password, change.roleSet()),
-                UserDetails::of);
+        return responder.of(session.access().alterUser(name, change.read()), UserDetails::of);
     }
 
     @DELETE
     @Path("users/{name}")
-    public CompletionStage<Response> deleteUser(@PathParam("name") String name) {
-        return respondNoContent(session.access().deleteUser(name));
+    public CompletionStage<Response> deleteUser(
+            @PathParam("name") String name, @QueryParam("forget") @DefaultValue("false") Boolean forgets) {
+        return respondNoContent(
+                forgets ? session.access().forgetUser(name) : session.access().deleteUser(name));
     }
 
     @GET
@@ -110,7 +116,12 @@ public class AccessResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> addRule(AddRule rule) {
         return responder.of(
-                session.access().addRule(rule.allows(), rule.subject(), rule.permission()),
+                session.access()
+                        .addRule(
+                                rule.allows(),
+                                rule.subject(),
+                                rule.permission(),
+                                Boolean.TRUE.equals(rule.customRole())),
                 added -> created(RuleDetails.of(added)));
     }
 
@@ -181,9 +192,14 @@ public class AccessResource {
     public CompletionStage<Explanation> explain(
             @QueryParam("user") String user,
             @QueryParam("operation") @Required String operation,
-            @QueryParam("resource") @Required String resource) {
+            @QueryParam("resource") @Required String resource,
+            @QueryParam("providerRoles") String providerRoles) {
+        Set<String> roles = EnumNames.given(providerRoles).stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .map(String::strip)
+                .collect(Collectors.toSet());
         return barrier.read(
-                () -> Explanation.of(session.access().explain(Optional.ofNullable(user), operation, resource)));
+                () -> Explanation.of(session.access().explain(Optional.ofNullable(user), roles, operation, resource)));
     }
 
     /** Returns events from this node's audit log. Each node has its own log. */

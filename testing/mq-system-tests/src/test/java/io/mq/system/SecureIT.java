@@ -100,6 +100,10 @@ class SecureIT {
         Login wrongPassword = new Login(administrator.authorities(), administrator.user(), Optional.of(guess));
         for (int runNumber = 0; runNumber < 2; runNumber++) {
             boolean isFirst = runNumber == 0;
+            if (!isFirst) {
+                // The new password replaces the old one in the file that the login reads.
+                SecuredDirectory.secure(options, "--new-administrator", "--revoke-tokens");
+            }
             try (ServerProcess server =
                     ServerProcess.start(isFirst ? options : options.with("mq.access.open-reflection", "true"))) {
                 assertThat(server.httpUrl()).startsWith("https://");
@@ -137,7 +141,20 @@ class SecureIT {
                             administrator.authorities().orElseThrow(),
                             directory.resolve("shop.pem"),
                             (method, path, json) -> change(server, administrator, method, path, json));
+                    for (String token : List.of("'label':'old-session','session':true", "'label':'old-token'")) {
+                        change(
+                                server,
+                                administrator,
+                                "POST",
+                                "access/tokens",
+                                "{'expiresIn':'1h',%s}".formatted(token));
+                    }
+                    lockOutAdministrators(server, administrator);
                 } else {
+                    assertThat(get(server, administrator, "/api/v1/access/tokens")
+                                    .body())
+                            .contains("\"tokens\"")
+                            .doesNotContain("old-session", "old-token");
                     assertEveryCallIsAuthorized(server, administrator);
                     assertUnknownNameIsAWrongPassword(server, administrator);
                 }
@@ -145,6 +162,15 @@ class SecureIT {
             assertThat(options.dataDirectory().resolve("security/first-administrator.properties"))
                     .doesNotExist();
         }
+    }
+
+    /** The only administrator that remains is one who has no credentials. */
+    private static void lockOutAdministrators(ServerProcess server, Login login) throws Exception {
+        String rule = "{'effect':'%s',%s,'operations':['administer'],'resource':'cluster'}";
+        change(server, login, "POST", "access/users", "{'name':'absent'}");
+        change(server, login, "POST", "access/rules", rule.formatted("allow", "'user':'absent'"));
+        change(server, login, "POST", "access/rules", rule.formatted("deny", "'role':'admin'"));
+        assertThat(get(server, login, "/api/v1/access/users").statusCode()).isEqualTo(403);
     }
 
     private void assertScramSignsIn(ServerProcess server, ServerOptions options, Login login, String mechanism)

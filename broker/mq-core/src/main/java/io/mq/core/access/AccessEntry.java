@@ -47,7 +47,9 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         /** Requires feature level 8 (mq 0.4.0). */
         FILTER_SCOPE(6),
         /** Requires feature level 10 (mq 0.6.0). */
-        SECRET(7);
+        SECRET(7),
+        /** Requires feature level 11 (mq 0.7.0). */
+        DELETED_USER(8);
 
         private final byte number;
 

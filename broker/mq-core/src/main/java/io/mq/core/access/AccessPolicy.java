@@ -2,6 +2,7 @@ package io.mq.core.access;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,10 @@ import java.util.stream.Stream;
  * <p>One thread modifies the policy. Any thread may read it.
  */
 public final class AccessPolicy {
+
+    private static final Comparator<AccessToken> TOKEN_ORDER = Comparator.comparing(AccessToken::owner)
+            .thenComparing(AccessToken::createdAt)
+            .thenComparing(AccessToken::id);
 
     private final Map<String, User> users = new ConcurrentHashMap<>();
     private final Map<String, AccessToken> tokens = new ConcurrentHashMap<>();
@@ -37,6 +42,10 @@ public final class AccessPolicy {
     private final Map<String, FilterScope> filterScopes = new ConcurrentHashMap<>();
 
     private final Map<String, Secret> secrets = new ConcurrentHashMap<>();
+
+    private final Map<String, DeletedUser> deletedUsers = new ConcurrentHashMap<>();
+
+    private final NameOwners nameOwners = new NameOwners();
 
     private final AtomicLong heapBytes = new AtomicLong();
 
@@ -61,6 +70,23 @@ public final class AccessPolicy {
         return sorted(users.values(), Comparator.comparing(User::name));
     }
 
+    public Stream<User> unsortedUsers() {
+        return users.values().stream();
+    }
+
+    /** Returns whether the name is that of a deleted user, under which nobody can sign in. */
+    public boolean isDeleted(String name) {
+        return deletedUsers.containsKey(name) && !users.containsKey(name);
+    }
+
+    public List<String> deletedUsers() {
+        return deletedUsers.keySet().stream().filter(this::isDeleted).sorted().toList();
+    }
+
+    public NameOwners nameOwners() {
+        return nameOwners;
+    }
+
     public Optional<AccessToken> token(String id) {
         return Optional.ofNullable(tokens.get(id));
     }
@@ -71,11 +97,14 @@ public final class AccessPolicy {
 
     /** Returns all tokens, sorted by owner and creation time. */
     public List<AccessToken> tokens() {
-        return sorted(
-                tokens.values(),
-                Comparator.comparing(AccessToken::owner)
-                        .thenComparing(AccessToken::createdAt)
-                        .thenComparing(AccessToken::id));
+        return sorted(tokens.values(), TOKEN_ORDER);
+    }
+
+    public List<AccessToken> tokensOf(String owner) {
+        return unsortedTokens()
+                .filter(token -> token.owner().equals(owner))
+                .sorted(TOKEN_ORDER)
+                .toList();
     }
 
     public Stream<AccessToken> unsortedTokens() {
@@ -92,6 +121,14 @@ public final class AccessPolicy {
                 rules.values(),
                 Comparator.comparing((AccessRule rule) -> rule.subject().toString())
                         .thenComparing(AccessRule::toString));
+    }
+
+    public Stream<AccessRule> unsortedRules() {
+        return rules.values().stream();
+    }
+
+    public Optional<Quota> quota(Subject subject) {
+        return Optional.ofNullable(quotas.get(subject.toString()));
     }
 
     /** Returns all quotas, sorted by subject. */
@@ -117,6 +154,14 @@ public final class AccessPolicy {
                 .filter(creator -> creator.user().equals(user))
                 .map(TopicCreator::topic)
                 .toList();
+    }
+
+    /** Returns the user who would lose a resource under a rule with {@code %u} if a new user were added. */
+    public Optional<String> displacedBy(String newUser, Resource resource) {
+        Optional<String> creator = Optional.ofNullable(creators.get(resource.name()))
+                .filter(any -> resource.kind() == Resource.Kind.TOPIC)
+                .map(TopicCreator::user);
+        return nameOwners.displacedBy(newUser, resource, creator);
     }
 
     public Optional<FilterScope> filterScope(String group) {
@@ -152,9 +197,13 @@ public final class AccessPolicy {
                 .flatMap(subject -> rulesOf(subject).stream());
         Stream.concat(own, denyRulesOf(caller.denyOnlyRoles()))
                 .forEach(rule -> callerRules.add(new AccessRule(
-                        rule.allows(), rule.subject(), rule.permission().forUser(caller.name()))));
+                        rule.allows(),
+                        rule.subject(),
+                        rule.allows()
+                                ? nameOwners.grant(rule.permission(), caller.name())
+                                : rule.permission().forUser(caller.name()))));
         List<Permission> limits = caller.limits().stream()
-                .map(limit -> limit.forUser(caller.name()))
+                .map(limit -> nameOwners.grant(limit, caller.name()))
                 .toList();
         return new Permissions(callerRules, limits);
     }
@@ -165,8 +214,8 @@ public final class AccessPolicy {
                 .filter(rule -> !rule.allows());
     }
 
-    private Set<AccessRule> rulesOf(Subject subject) {
-        return rulesBySubject.getOrDefault(subject, Set.of());
+    public Set<AccessRule> rulesOf(Subject subject) {
+        return Collections.unmodifiableSet(rulesBySubject.getOrDefault(subject, Set.of()));
     }
 
     public boolean contains(AccessEntry.Key key) {
@@ -182,13 +231,22 @@ public final class AccessPolicy {
             case TOPIC_CREATOR -> Optional.ofNullable(creators.get(key.name())).map(TopicCreator::toEntry);
             case FILTER_SCOPE -> filterScope(key.name()).map(FilterScope::toEntry);
             case SECRET -> secret(key.name()).map(Secret::toEntry);
+            case DELETED_USER ->
+                Optional.ofNullable(deletedUsers.get(key.name())).map(DeletedUser::toEntry);
         };
     }
 
     public void put(AccessEntry entry) {
         long bytesBefore = heapBytes(entry.key());
         switch (entry.key().type()) {
-            case USER -> users.put(entry.key().name(), User.of(entry));
+            case USER -> {
+                nameOwners.setKnown(entry.key().name(), true);
+                users.put(entry.key().name(), User.of(entry));
+            }
+            case DELETED_USER -> {
+                nameOwners.setKnown(entry.key().name(), true);
+                deletedUsers.put(entry.key().name(), new DeletedUser(entry.key().name()));
+            }
             case TOKEN -> {
                 AccessToken token = AccessToken.of(entry);
                 tokens.put(token.id(), token);
@@ -197,6 +255,9 @@ public final class AccessPolicy {
             case RULE -> {
                 AccessRule rule = AccessRule.of(entry);
                 AccessRule replaced = rules.put(entry.key().name(), rule);
+                if (!rule.equals(replaced)) {
+                    nameOwners.count(rule, 1);
+                }
                 rulesBySubject
                         .computeIfAbsent(rule.subject(), first -> ConcurrentHashMap.newKeySet())
                         .add(rule);
@@ -222,6 +283,7 @@ public final class AccessPolicy {
             others.remove(rule);
             return others.isEmpty() ? null : others;
         });
+        nameOwners.count(rule, -1);
     }
 
     /**
@@ -263,7 +325,14 @@ public final class AccessPolicy {
     private void forget(AccessEntry.Key key) {
         heapBytes.addAndGet(-heapBytes(key));
         switch (key.type()) {
-            case USER -> users.remove(key.name());
+            case USER -> {
+                users.remove(key.name());
+                nameOwners.setKnown(key.name(), deletedUsers.containsKey(key.name()));
+            }
+            case DELETED_USER -> {
+                deletedUsers.remove(key.name());
+                nameOwners.setKnown(key.name(), users.containsKey(key.name()));
+            }
             case TOKEN -> {
                 AccessToken token = tokens.remove(key.name());
                 tokenIdsByHash.remove(token.hash());
@@ -287,6 +356,8 @@ public final class AccessPolicy {
         creators.clear();
         filterScopes.clear();
         secrets.clear();
+        deletedUsers.clear();
+        nameOwners.clear();
         changed();
     }
 

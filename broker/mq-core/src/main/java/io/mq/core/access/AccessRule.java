@@ -45,7 +45,11 @@ public record AccessRule(boolean allows, Subject subject, Permission permission)
                 && Permission.parse(permission).altersGroups();
     }
 
-    static AccessRule of(AccessEntry entry) {
+    public boolean isAboutAdministering() {
+        return permission.covers(Operation.ADMINISTER, Resource.Kind.CLUSTER, Resource.CLUSTER.name());
+    }
+
+    public static AccessRule of(AccessEntry entry) {
         Map<String, String> fields = entry.fields();
         return new AccessRule(
                 fields.get(EFFECT).equals(ALLOW),

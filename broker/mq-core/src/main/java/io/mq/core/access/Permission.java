@@ -21,11 +21,16 @@ import java.util.stream.Collectors;
  *
  * @param pattern the name or prefix without the trailing {@code *}; may contain the placeholder {@link #USER}
  * @param isPrefix true if the pattern is a prefix, false if it is an exact name
+ * @param exceptions matching names that are left out because they are another user's; never stored
  */
-public record Permission(Set<Operation> operations, Resource.Kind kind, String pattern, boolean isPrefix) {
+public record Permission(
+        Set<Operation> operations, Resource.Kind kind, String pattern, boolean isPrefix, List<Permission> exceptions) {
 
     /** A placeholder in a pattern that is replaced by the caller's user name. */
     public static final String USER = "%u";
+
+    /** The characters of a topic or group name that can end a user's name in it. */
+    static final List<String> SEPARATORS = List.of("-", ".", "_");
 
     private static final String ALL = "all";
 
@@ -35,6 +40,16 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
 
     public Permission {
         operations = Set.copyOf(operations);
+        exceptions = List.copyOf(exceptions);
+    }
+
+    public Permission(Set<Operation> operations, Resource.Kind kind, String pattern, boolean isPrefix) {
+        this(operations, kind, pattern, isPrefix, List.of());
+    }
+
+    /** Returns a mere pattern, without operations. */
+    static Permission names(Resource.Kind kind, String pattern, boolean isPrefix) {
+        return new Permission(Set.of(), kind, pattern, isPrefix);
     }
 
     private static Permission of(Collection<String> operations, String kind, String pattern) {
@@ -131,11 +146,38 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
             throw invalid(
                     "operations", "alter", "consume or seek, which include it; on a group, alter can only be denied");
         }
+        if (isPrefix && hasUser() && separator().isEmpty()) {
+            throw invalid(
+                    "resource",
+                    resource(),
+                    "'-', '.' or '_' after %u, as in %u-*, so that the user al does not match alice-orders");
+        }
+    }
+
+    boolean hasUser() {
+        return pattern.contains(USER);
+    }
+
+    /** Returns the separator that follows the first {@link #USER}, or "" if there is none. */
+    String separator() {
+        int end = pattern.indexOf(USER) + USER.length();
+        return SEPARATORS.stream()
+                .filter(each -> pattern.startsWith(each, end))
+                .findAny()
+                .orElse("");
+    }
+
+    Permission except(List<Permission> others) {
+        return new Permission(operations, kind, pattern, isPrefix, others);
+    }
+
+    boolean overlaps(Permission other) {
+        return isFor(other.kind, other.pattern) || other.isFor(kind, pattern);
     }
 
     /** Returns this permission with the placeholder {@link #USER} replaced by the given user name. */
     Permission forUser(String name) {
-        return pattern.contains(USER) ? new Permission(operations, kind, pattern.replace(USER, name), isPrefix) : this;
+        return hasUser() ? new Permission(operations, kind, pattern.replace(USER, name), isPrefix) : this;
     }
 
     boolean covers(Operation operation, Resource.Kind wantedKind, String name) {
@@ -143,7 +185,20 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
     }
 
     boolean isFor(Resource.Kind wantedKind, String name) {
+        return matches(wantedKind, name) && (exceptions.isEmpty() || !isException(name));
+    }
+
+    boolean matches(Resource.Kind wantedKind, String name) {
         return kind == wantedKind && (isPrefix ? name.startsWith(pattern) : name.equals(pattern));
+    }
+
+    private boolean isException(String name) {
+        for (Permission exception : exceptions) {
+            if (exception.matches(kind, name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -152,7 +207,7 @@ public record Permission(Set<Operation> operations, Resource.Kind kind, String p
      * @throws BrokerException {@link Reason#INVALID_FIELD} if the pattern is a prefix or contains {@link #USER}
      */
     public Resource singleResource() {
-        if (isPrefix || pattern.contains(USER)) {
+        if (isPrefix || hasUser()) {
             throw invalid("resource", resource(), "the name of a single resource");
         }
         return new Resource(kind, pattern);

@@ -98,8 +98,33 @@ public final class Permissions {
     public TopicScope consumableTopics() {
         return new TopicScope(
                 consumed(allowing.stream().map(AccessRule::permission)),
-                consumed(denying.stream().map(AccessRule::permission)),
+                Stream.concat(consumed(denying.stream().map(AccessRule::permission)).stream(), topicsOfOthers())
+                        .toList(),
                 limits.isEmpty() ? TopicScope.EVERY_TOPIC.limits() : consumed(limits.stream()));
+    }
+
+    /** Returns the exceptions of the caller's rules and limits that no other rule or limit makes up for. */
+    private Stream<String> topicsOfOthers() {
+        return Stream.concat(allowing.stream().map(AccessRule::permission), limits.stream())
+                .filter(permission -> permission.kind() == Kind.TOPIC)
+                .flatMap(permission -> permission.exceptions().stream()
+                        .map(exception -> exception.pattern().isEmpty() ? permission : exception))
+                .map(Permissions::pattern)
+                .filter(pattern -> !allow(Operation.CONSUME, Kind.TOPIC, pattern))
+                .distinct();
+    }
+
+    /** Says why an allow rule with {@code %u} does not apply, although the name begins with the caller's. */
+    public Optional<String> explainOwnNames(Operation operation, Resource resource) {
+        return allowing.stream()
+                .map(AccessRule::permission)
+                .filter(permission -> permission.operations().contains(operation)
+                        && permission.matches(resource.kind(), resource.name())
+                        && !permission.isFor(resource.kind(), resource.name()))
+                .findAny()
+                .map(permission -> permission.exceptions().get(0).pattern().isEmpty()
+                        ? "rules with %u apply to such a user name only once it is added with 'mq user add'"
+                        : "rules with %u give that name to another user");
     }
 
     private static List<String> consumed(Stream<Permission> permissions) {

@@ -33,7 +33,7 @@ public record Quota(Subject subject, Map<QuotaLimit, Long> bounds) {
         return AccessEntry.of(AccessEntry.Type.QUOTA, subject.toString(), fields);
     }
 
-    static Quota of(AccessEntry entry) {
+    public static Quota of(AccessEntry entry) {
         Map<String, String> fields = entry.fields();
         Map<QuotaLimit, Long> bounds = new EnumMap<>(QuotaLimit.class);
         for (QuotaLimit bound : QuotaLimit.values()) {

@@ -1,9 +1,11 @@
 package io.mq.core.access;
 
+import io.mq.core.error.NearestName;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The built-in roles and their default permissions. Access rules can extend or restrict these permissions. A custom
@@ -31,6 +33,36 @@ public enum Role {
         return Arrays.stream(values())
                 .filter(role -> role.toString().equals(name))
                 .findFirst();
+    }
+
+    /**
+     * Returns what was probably meant by a name that resembles built-in roles, such as "viewer" for {@code veiwer}, or
+     * "admin,operator" for {@code admin operator}. Returns empty for a built-in role, and for any other name.
+     */
+    public static Optional<String> nearMiss(String name) {
+        if (find(name).isPresent()) {
+            return Optional.empty();
+        }
+        List<Optional<Role>> words = Arrays.stream(
+                        name.toLowerCase(Locale.ROOT).replaceFirst("^role:", "").split("[\\s;+|]+", -1))
+                .map(word -> Arrays.stream(values())
+                        .filter(role -> role.resembles(word))
+                        .findAny())
+                .toList();
+        return words.stream().allMatch(Optional::isPresent)
+                ? Optional.of(words.stream()
+                        .map(role -> role.orElseThrow().toString())
+                        .collect(Collectors.joining(",")))
+                : Optional.empty();
+    }
+
+    /** Allows for one wrong letter, or two swapped ones. Two wrong letters would make "reviewer" a "viewer". */
+    private boolean resembles(String word) {
+        List<String> own = List.of(toString());
+        boolean hasSameLetters = Arrays.equals(
+                word.chars().sorted().toArray(), toString().chars().sorted().toArray());
+        return NearestName.find(word, own, hasSameLetters ? 2 : 1).isPresent()
+                || (this == ADMIN && word.equals("administrator"));
     }
 
     /** Returns the role name as it appears in a user's roles. */

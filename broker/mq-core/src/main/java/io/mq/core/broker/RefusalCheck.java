@@ -152,6 +152,7 @@ public final class RefusalCheck {
                     PLAN_CHANGED,
                     KEYS_WOULD_MOVE,
                     USER_EXISTS,
+                    LAST_ADMINISTRATOR,
                     TOKEN_NOT_FOUND,
                     RULE_NOT_FOUND,
                     QUOTA_NOT_FOUND,

@@ -1,23 +1,24 @@
 package io.mq.core.session;
 
 import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessExplanation;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.Caller;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Permission;
-import io.mq.core.access.Permissions.Decision;
 import io.mq.core.access.Quota;
 import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
+import io.mq.core.access.Role;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.broker.AccessEntries;
-import io.mq.core.broker.RefusalCheck;
+import io.mq.core.command.access.Author;
 import io.mq.core.command.access.EditAccessEntryCommand;
-import io.mq.core.command.access.PutAccessEntryCommand.Expected;
+import io.mq.core.command.access.EditAccessEntryCommand.Action;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
@@ -32,11 +33,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Manages users, rules, quotas and tokens on behalf of one caller. An administrator may manage all of them. Other users
@@ -69,7 +70,6 @@ public final class AccessAdministration {
     private final Authorizer authorizer;
     private final AuditTrail trail;
     private final AccessEntries entries;
-    private final RefusalCheck replica;
     private final PasswordChecks passwords;
     private final ScramVerifiers scram;
     private final TokenLimit tokenLimit;
@@ -83,11 +83,27 @@ public final class AccessAdministration {
      */
     public record NewToken(AccessToken token, String secret) {}
 
+    /**
+     * A change of a user. What is empty stays unchanged.
+     *
+     * @param password also ends the user's console sessions
+     * @param roles replaces all roles
+     * @param revokesTokens whether to delete the user's API tokens
+     */
+    public record UserChange(
+            Optional<String> password,
+            Optional<Set<String>> roles,
+            Set<String> addedRoles,
+            Set<String> removedRoles,
+            boolean revokesTokens) {}
+
+    /** @param tokens present after a password change: the user's API tokens, which stay valid */
+    public record AlteredUser(User user, Optional<List<AccessToken>> tokens) {}
+
     AccessAdministration(
             Authorizer authorizer,
             AuditTrail trail,
             AccessEntries entries,
-            RefusalCheck replica,
             PasswordChecks passwords,
             ScramVerifiers scram,
             TokenLimit tokenLimit,
@@ -96,7 +112,6 @@ public final class AccessAdministration {
         this.authorizer = authorizer;
         this.trail = trail;
         this.entries = entries;
-        this.replica = replica;
         this.passwords = passwords;
         this.scram = scram;
         this.tokenLimit = tokenLimit;
@@ -108,8 +123,47 @@ public final class AccessAdministration {
         return entries.policy();
     }
 
-    private <T> CompletableFuture<T> change(String action, String object, Supplier<CompletableFuture<T>> change) {
-        return trail.change(authorizer.caller().name(), action, object, change);
+    /**
+     * Applies and audits a change.
+     *
+     * @param check runs first, with the cluster's latest entries, and refuses the change by throwing
+     */
+    private CompletableFuture<Boolean> submit(String object, EditAccessEntryCommand command, Runnable check) {
+        String caller = authorizer.caller().name();
+        EditAccessEntryCommand authored = command.by(Optional.of(author()));
+        // A token has no old values, and signing in to the console should not wait for a barrier.
+        boolean needsBarrier = !entries.supportsEdits()
+                || command.action() != Action.PUT
+                || command.change().key().type() != AccessEntry.Type.TOKEN;
+        String action = switch (command.action()) {
+            case DELETE, FORGET -> "delete";
+            case ALTER -> "alter";
+            default -> command.change().key().type() == AccessEntry.Type.QUOTA ? "alter" : "create";
+        };
+        return (needsBarrier ? entries.caughtUp() : CompletableFuture.<Void>completedFuture(null))
+                .thenCompose(
+                        upToDate -> trail.change(caller, action, object, AccessDetails.of(command, policy()), () -> {
+                            check.run();
+                            return entries.edit(authored);
+                        }));
+    }
+
+    private Author author() {
+        Identity identity = authorizer.identity();
+        Optional<AccessEntry> credential = Optional.empty();
+        Optional<Caller> external = Optional.empty();
+        if (identity instanceof Identity.Password user) {
+            credential =
+                    Optional.of(User.change(user.name(), Optional.of(user.hash()), Optional.empty(), Optional.empty()));
+        } else if (identity instanceof Identity.Token token) {
+            credential =
+                    Optional.of(new AccessEntry(new AccessEntry.Key(AccessEntry.Type.TOKEN, token.id()), Map.of()));
+        } else if (identity instanceof Identity.Named named) {
+            external = Optional.of(new Caller(named.name(), named.roles(), List.of(), named.denyOnlyRoles()));
+        } else if (identity instanceof Identity.Certified certified) {
+            external = Optional.of(new Caller(certified.name(), Set.of(), List.of()));
+        }
+        return new Author(credential, external.filter(any -> isAdministrator()));
     }
 
     private void requireAdministrator() {
@@ -160,8 +214,22 @@ public final class AccessAdministration {
         return policy().users();
     }
 
-    /** @param password empty for a user who signs in only with a certificate or token */
+    /** Returns the names of the deleted users, sorted. */
+    public List<String> deletedUsers() {
+        requireAdministrator();
+        return policy().deletedUsers();
+    }
+
     public CompletableFuture<User> createUser(String name, Optional<String> password, Set<String> roles) {
+        return createUser(name, password, roles, false);
+    }
+
+    /**
+     * @param password empty for a user who signs in only with a certificate or token
+     * @param takesOver whether rules with {@code %u} may give the user topics and groups that are now another user's
+     */
+    public CompletableFuture<User> createUser(
+            String name, Optional<String> password, Set<String> roles, boolean takesOver) {
         requireAdministrator();
         String valid = Subject.requireValidName("name", name);
         Set<String> validRoles = requireValidRoles(roles);
@@ -174,49 +242,90 @@ public final class AccessAdministration {
         return hash(valid, password)
                 .thenCombine(
                         scram.create(password), (hash, verifier) -> new User(valid, hash, verifier, validRoles, ""))
-                .thenCompose(this::create);
+                .thenCompose(user -> submit(
+                                user.toString(), EditAccessEntryCommand.of(Action.CREATE, user.toEntry()), () -> {
+                                    validRoles.forEach(role -> requireNoNearMiss("roles", role));
+                                    if (!takesOver) {
+                                        requireNoTakeOver(valid);
+                                    }
+                                })
+                        .thenApply(done -> user));
+    }
+
+    private void requireNoTakeOver(String name) {
+        if (!policy().nameOwners().isAmbiguous(name)) {
+            return;
+        }
+        entries.resources()
+                .forEach(resource -> policy().displacedBy(name, resource).ifPresent(other -> {
+                    throw Bounds.invalid(
+                            "name",
+                            "'%s' would take %s from '%s' under a rule with %%u; choose another name, or confirm with --take-over (takeOver in the API)"
+                                    .formatted(name, resource, other));
+                }));
+    }
+
+    /** A rule defines its role, so only a name that no rule has can be a mistake. */
+    private void requireNoNearMiss(String field, String role) {
+        if (policy().rulesOf(Subject.role(role)).isEmpty()) {
+            Role.nearMiss(role).ifPresent(meant -> {
+                throw Bounds.invalid(
+                        field,
+                        "has '%s', which is no role; did you mean '%s'? To define it, add a rule for it with --custom-role (customRole in the API)"
+                                .formatted(role, meant));
+            });
+        }
+    }
+
+    private void requireNoNearMiss(Subject subject) {
+        if (subject.kind() == Subject.Kind.ROLE) {
+            requireNoNearMiss("role", subject.name());
+        }
     }
 
     /** Changes the password and the roles. An empty argument leaves that attribute unchanged. */
     public CompletableFuture<User> alterUser(String user, Optional<String> password, Optional<Set<String>> roles) {
+        return alterUser(user, new UserChange(password, roles, Set.of(), Set.of(), false))
+                .thenApply(AlteredUser::user);
+    }
+
+    public CompletableFuture<AlteredUser> alterUser(String user, UserChange change) {
         String name = Subject.normalized(user);
-        if (roles.isPresent()) {
+        Optional<String> password = change.password();
+        if (change.roles().isPresent()
+                || !change.addedRoles().isEmpty()
+                || !change.removedRoles().isEmpty()) {
             requireAdministrator();
         } else {
             requireAdministratorOr(name);
-            requireNoProviderDenial(name, "set a password");
+            password.ifPresent(any -> requireNoProviderDenial(name, "set a password"));
         }
-        Optional<Set<String>> validRoles = roles.map(AccessAdministration::requireValidRoles);
-        User before = requireUser(name);
-        String object =
-                validRoles.map(given -> before.withRoles(given).toString()).orElse("user " + name);
-        // Send only the changed fields, because this node's copy of the other fields may be stale.
-        return hash(name, password)
-                .thenCombine(scram.create(password), (hash, verifier) -> User.change(name, hash, verifier, validRoles))
-                .thenCompose(entry -> change("alter", object, () -> entries.put(entry, Expected.SOMETHING)))
-                .thenApply(isNew -> requireUser(name));
-    }
-
-    /** Like {@link #alterUser(String, Optional, Optional)}, but leaves the roles that it does not name as they are. */
-    public CompletableFuture<User> alterUser(
-            String user, Optional<String> password, Set<String> addedRoles, Set<String> removedRoles) {
-        requireAdministrator();
-        Set<String> added = requireValidRoles(addedRoles);
-        Set<String> removed = requireValidRoles(removedRoles);
+        Optional<Set<String>> roles = change.roles().map(AccessAdministration::requireValidRoles);
+        Set<String> added = requireValidRoles(change.addedRoles());
+        Set<String> removed = requireValidRoles(change.removedRoles());
         if (!Collections.disjoint(added, removed)) {
             throw Bounds.invalid("removeRoles", "names a role that is also added; name each role only once");
         }
-        String name = requireUser(Subject.normalized(user)).name();
-        String object = "user %s +%s -%s".formatted(name, new TreeSet<>(added), new TreeSet<>(removed));
+        requireUser(name);
+        Runnable check = () -> Stream.concat(roles.orElse(Set.of()).stream(), added.stream())
+                .filter(role -> !requireUser(name).roles().contains(role))
+                .forEach(role -> requireNoNearMiss("roles", role));
+        // Send only the changed fields, because this node's copy of the other fields may be stale.
         return hash(name, password)
-                .thenCombine(
-                        scram.create(password), (hash, verifier) -> User.change(name, hash, verifier, Optional.empty()))
-                .thenCompose(entry -> edit(object, new EditAccessEntryCommand(entry, added, removed)))
-                .thenApply(isNew -> requireUser(name));
+                .thenCombine(scram.create(password), (hash, verifier) -> User.change(name, hash, verifier, roles))
+                .thenCompose(entry -> submit(
+                        "user " + name,
+                        EditAccessEntryCommand.alter(entry, added, removed).revokingTokens(change.revokesTokens()),
+                        check))
+                // The change is made, so the result does without the barrier if that fails.
+                .thenCompose(done -> entries.caughtUp().exceptionally(behind -> null))
+                .thenApply(upToDate -> new AlteredUser(requireUser(name), password.map(any -> apiTokensOf(name))));
     }
 
-    private CompletableFuture<Boolean> edit(String object, EditAccessEntryCommand edit) {
-        return replica.catchUp().thenCompose(upToDate -> change("alter", object, () -> entries.edit(edit)));
+    private List<AccessToken> apiTokensOf(String user) {
+        return policy().tokensOf(user).stream()
+                .filter(token -> !token.isSession() && !token.hasExpired(clock.instant()))
+                .toList();
     }
 
     private User requireUser(String name) {
@@ -248,28 +357,53 @@ public final class AccessAdministration {
                 : passwords.hash(password.get()).thenApply(Optional::of);
     }
 
-    private CompletableFuture<User> create(User user) {
-        return change(
-                "create",
-                user.toString(),
-                () -> entries.put(user.toEntry(), Expected.NOTHING).thenApply(isNew -> user));
-    }
-
-    /** Deletes a user, together with the user's tokens and rules. */
+    /** Deletes a user, together with the user's tokens, rules and quota, and locks the name out. */
     public CompletableFuture<Void> deleteUser(String name) {
         requireAdministrator();
-        return delete(new AccessEntry.Key(AccessEntry.Type.USER, Subject.normalized(name)), () -> userNotFound(name));
+        return delete(userKey(name), () -> userNotFound(name));
+    }
+
+    /** Like {@link #deleteUser}, but frees the name, also if the user is already deleted. */
+    public CompletableFuture<Void> forgetUser(String name) {
+        requireAdministrator();
+        AccessEntry.Key key = userKey(name);
+        return delete(Action.FORGET, key, () -> userNotFound(name), () -> requireNoHeir(key.name()));
+    }
+
+    private void requireNoHeir(String name) {
+        entries.resources()
+                .filter(resource -> policy().nameOwners().shields(name, resource))
+                .findAny()
+                .ifPresent(resource -> {
+                    throw Bounds.invalid(
+                            "forget",
+                            "could give %s to another user under a rule with %%u; delete the topics and groups of '%s' first"
+                                    .formatted(resource, name));
+                });
+    }
+
+    private static AccessEntry.Key userKey(String name) {
+        return new AccessEntry.Key(AccessEntry.Type.USER, Subject.normalized(name));
     }
 
     private CompletableFuture<Void> delete(AccessEntry.Key key, Supplier<BrokerException> notFound) {
-        return change(
-                "delete",
-                key.type() + " " + key.name(),
-                () -> entries.delete(key).thenAccept(wasThere -> {
+        return delete(Action.DELETE, key, notFound, () -> {});
+    }
+
+    private CompletableFuture<Void> delete(
+            Action action, AccessEntry.Key key, Supplier<BrokerException> notFound, Runnable check) {
+        EditAccessEntryCommand command = EditAccessEntryCommand.of(action, key);
+        return submit(key.type() + " " + key.name(), command, () -> {
+                    if (command.against(policy()).deleted().isEmpty()) {
+                        throw notFound.get();
+                    }
+                    check.run();
+                })
+                .thenAccept(wasThere -> {
                     if (!wasThere) {
                         throw notFound.get();
                     }
-                }));
+                });
     }
 
     /** Returns the stored rules, excluding the permissions of the built-in roles. */
@@ -278,17 +412,28 @@ public final class AccessAdministration {
         return policy().rules();
     }
 
-    /** Adds a rule. Adding a rule that already exists succeeds and changes nothing. */
     public CompletableFuture<AccessRule> addRule(boolean allows, Subject subject, Permission permission) {
+        return addRule(allows, subject, permission, false);
+    }
+
+    /**
+     * Adds a rule. Adding a rule that already exists succeeds and changes nothing.
+     *
+     * @param isCustomRole whether a role that resembles a built-in one is meant as written
+     */
+    public CompletableFuture<AccessRule> addRule(
+            boolean allows, Subject subject, Permission permission, boolean isCustomRole) {
         requireAdministrator();
         if (allows) {
             permission.requireGrantable();
         }
         AccessRule rule = new AccessRule(allows, requireValid(subject), permission);
-        return change(
-                "create",
-                "rule " + rule,
-                () -> entries.put(rule.toEntry(), Expected.ANYTHING).thenApply(isNew -> rule));
+        return submit("rule " + rule, EditAccessEntryCommand.of(Action.PUT, rule.toEntry()), () -> {
+                    if (!isCustomRole) {
+                        requireNoNearMiss(rule.subject());
+                    }
+                })
+                .thenApply(done -> rule);
     }
 
     public CompletableFuture<Void> deleteRule(String id) {
@@ -299,25 +444,33 @@ public final class AccessAdministration {
                         Reason.RULE_NOT_FOUND, "there is no rule with this id; list the rules to see their ids"));
     }
 
+    public AccessExplanation explain(Optional<String> user, String operation, String resource) {
+        return explain(user, Set.of(), operation, resource);
+    }
+
     /**
-     * Explains why an operation is allowed or denied. Only an administrator may query another user.
+     * Explains why an operation is allowed or denied. Only an administrator may query another user, or name roles.
      *
      * @param user the user to check, or empty for the caller. Token limits and roles from an identity provider are
-     *     known only for the caller, so they are ignored for other users.
+     *     known only for the caller.
+     * @param providerRoles the roles to assume from an identity provider, after mapping
      * @param operation the name of a single operation
      * @param resource in rule syntax, but without wildcards
      */
-    public Decision explain(Optional<String> user, String operation, String resource) {
+    public AccessExplanation explain(
+            Optional<String> user, Set<String> providerRoles, String operation, String resource) {
         Permission asked = Permission.of(List.of(operation), resource);
         Resource theOne = asked.singleResource();
         Operation first = asked.operations().iterator().next();
         Caller caller = authorizer.caller();
         String name = user.map(Subject::normalized).orElse(caller.name());
-        if (!name.equals(caller.name())) {
-            requireAdministrator();
-            caller = new Caller(name, policy().user(name).map(User::roles).orElse(Set.of()), List.of());
+        if (name.equals(caller.name()) && providerRoles.isEmpty()) {
+            return AccessExplanation.of(policy(), caller, first, theOne);
         }
-        return policy().permissionsOf(caller).decide(first, theOne);
+        requireAdministrator();
+        Set<String> roles = requireValidRoles(providerRoles);
+        roles.forEach(role -> requireNoNearMiss("providerRoles", role));
+        return AccessExplanation.of(policy(), name, roles, first, theOne);
     }
 
     /** Returns all quotas, sorted by subject. */
@@ -332,10 +485,16 @@ public final class AccessAdministration {
         Subject subject = requireValid(quota.subject());
         quota.bounds().forEach(QuotaLimit::requireValid);
         Quota valid = new Quota(subject, quota.bounds());
-        return change(
-                "alter",
-                "quota of " + subject,
-                () -> entries.put(valid.toEntry(), Expected.ANYTHING).thenApply(isNew -> valid));
+        return submitQuota(subject, EditAccessEntryCommand.of(Action.PUT, valid.toEntry()))
+                .thenApply(done -> valid);
+    }
+
+    private CompletableFuture<Boolean> submitQuota(Subject subject, EditAccessEntryCommand command) {
+        return submit("quota of " + subject, command, () -> {
+            if (policy().quota(subject).isEmpty()) {
+                requireNoNearMiss(subject);
+            }
+        });
     }
 
     /** Sets and removes some limits of a quota, and keeps the others. Creates a missing quota. */
@@ -348,11 +507,8 @@ public final class AccessAdministration {
         change.bounds().forEach(QuotaLimit::requireValid);
         Quota valid = new Quota(subject, change.bounds());
         Set<String> fields = removed.stream().map(QuotaLimit::storedName).collect(Collectors.toSet());
-        return edit("quota of " + subject, new EditAccessEntryCommand(valid.toEntry(), Set.of(), fields))
-                .thenApply(isNew -> policy().quotas().stream()
-                        .filter(quota -> quota.subject().equals(subject))
-                        .findAny()
-                        .orElse(valid));
+        return submitQuota(subject, EditAccessEntryCommand.alter(valid.toEntry(), Set.of(), fields))
+                .thenApply(done -> policy().quota(subject).orElse(valid));
     }
 
     public CompletableFuture<Void> deleteQuota(Subject subject) {
@@ -453,12 +609,12 @@ public final class AccessAdministration {
         if (!isAdministrator()) {
             tokenLimit.requireRoomFor(token);
         }
-        return change(
-                "create",
-                "token %s of %s".formatted(token.id(), name),
-                () -> removeExpiredTokens(now)
-                        .thenCompose(removed -> entries.put(token.toEntry(), Expected.ANYTHING))
-                        .thenApply(isNew -> new NewToken(token, secret)));
+        return removeExpiredTokens(now)
+                .thenCompose(removed -> submit(
+                        "token %s of %s".formatted(token.id(), name),
+                        EditAccessEntryCommand.of(Action.PUT, token.toEntry()),
+                        () -> {}))
+                .thenApply(done -> new NewToken(token, secret));
     }
 
     /** Schedules outlive a session, so it must not be a way to hand out or prolong access. */

@@ -122,9 +122,7 @@ public final class Authorizer {
     }
 
     private BrokerException credentialsInvalid() {
-        return BrokerException.of(
-                        Reason.UNAUTHENTICATED,
-                        "the password, token or certificate of this call is no longer valid; sign in again")
+        return BrokerException.of(Reason.UNAUTHENTICATED, Identity.whyInvalid(identity, policy))
                 .unless(() -> identity.caller(policy, clock.instant()).isPresent());
     }
 

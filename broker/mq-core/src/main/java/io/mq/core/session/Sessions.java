@@ -390,15 +390,7 @@ public final class Sessions {
 
     AccessAdministration administration(Authorizer authorizer, AuditTrail trail) {
         return new AccessAdministration(
-                authorizer,
-                trail,
-                broker.accessEntries(),
-                broker.refusals(),
-                passwords,
-                scram,
-                tokenLimit,
-                clock,
-                random);
+                authorizer, trail, broker.accessEntries(), passwords, scram, tokenLimit, clock, random);
     }
 
     private static void end(Consumer<BrokerException> call, BrokerException reason) {

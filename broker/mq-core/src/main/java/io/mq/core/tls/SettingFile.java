@@ -43,9 +43,9 @@ record SettingFile(Setting<Optional<Path>> setting, Path path) {
         }
     }
 
-    /** Reads the file as a password, removing the trailing newline that editors and {@code echo} add. */
+    /** Reads the file as a password, removing the trailing line breaks that editors and {@code echo} add. */
     char[] password() {
-        return ConfigText.decode(bytes()).replaceFirst("\\R\\z", "").toCharArray();
+        return ConfigText.decode(bytes()).replaceFirst("[\\r\\n]+\\z", "").toCharArray();
     }
 
     StartupException bad(String complaint, String remedy) {

@@ -3,6 +3,8 @@ package io.mq.core.command;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.access.AccessEntry;
+import io.mq.core.access.Caller;
+import io.mq.core.command.access.Author;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
 import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
@@ -234,10 +236,14 @@ public final class CommandSamples {
             case PUT_ACCESS_ENTRY -> putRule("x");
             case PUT_LARGE_ACCESS_ENTRY -> putRule("x".repeat(32_000));
             case EDIT_ACCESS_ENTRY ->
-                new EditAccessEntryCommand(
-                        new AccessEntry(new AccessEntry.Key(AccessEntry.Type.USER, "u"), Map.of("a", "x")),
-                        Set.of("b", "c"),
-                        Set.of("d"));
+                EditAccessEntryCommand.alter(
+                                new AccessEntry(new AccessEntry.Key(AccessEntry.Type.USER, "u"), Map.of("a", "x")),
+                                Set.of("b", "c"),
+                                Set.of("d"))
+                        .revokingTokens(true)
+                        .by(Optional.of(new Author(
+                                Optional.of(new AccessEntry(RULE, Map.of())),
+                                Optional.of(new Caller("e", Set.of("f"), List.of(), Set.of("g"))))));
             case DELETE_ACCESS_ENTRY -> new DeleteAccessEntryCommand(RULE);
             case ADD_TOPIC_KEY -> new AddTopicKeyCommand(new TopicKey(7, 3, 4, new byte[] {5, 6}));
             case USE_MASTER_KEY -> new UseMasterKeyCommand(3);

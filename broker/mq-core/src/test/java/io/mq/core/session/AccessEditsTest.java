@@ -8,6 +8,8 @@ import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.Reason;
+import io.mq.core.session.AccessAdministration.AlteredUser;
+import io.mq.core.session.AccessAdministration.UserChange;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +25,9 @@ class AccessEditsTest extends SessionFixture {
     private static final Subject KIM = Subject.user("kim");
 
     private CompletableFuture<User> editRoles(Set<String> added, Set<String> removed) {
-        return admin.access().alterUser("kim", Optional.empty(), added, removed);
+        return admin.access()
+                .alterUser("kim", new UserChange(Optional.empty(), Optional.empty(), added, removed, false))
+                .thenApply(AlteredUser::user);
     }
 
     private CompletableFuture<Quota> editQuota(QuotaLimit set, QuotaLimit... removed) {

@@ -90,6 +90,8 @@ class AccessLimitsTest extends SessionFixture {
         assertThat(policy.heapBytes()).isGreaterThan(before + 900 * 36);
 
         admin.access().deleteUser("kim").join();
+        assertThat(policy.heapBytes()).as("with the locked name").isLessThan(before + 500);
+        admin.access().forgetUser("kim").join();
 
         assertThat(policy.heapBytes()).isEqualTo(before);
         assertThat(user("kim").topics()).isEmpty();

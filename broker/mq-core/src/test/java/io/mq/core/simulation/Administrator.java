@@ -3,11 +3,13 @@ package io.mq.core.simulation;
 import static io.mq.core.simulation.model.TopicRules.UNLIMITED;
 
 import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessToken;
 import io.mq.core.access.ScramVerifier;
 import io.mq.core.access.User;
 import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.command.access.EditAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand.Action;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.delivery.StartPosition;
@@ -26,6 +28,7 @@ import io.mq.core.simulation.model.ModelGroup;
 import io.mq.core.simulation.model.ModelTopic;
 import io.mq.core.simulation.model.TopicRules;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -333,7 +336,21 @@ final class Administrator {
             AccessEntry nothing = new AccessEntry(user.key(), Map.of());
             world.call(
                     "edit a user's roles",
-                    broker -> broker.accessEntries().edit(new EditAccessEntryCommand(nothing, Set.of("added"), roles)));
+                    broker ->
+                            broker.accessEntries().edit(EditAccessEntryCommand.alter(nothing, Set.of("added"), roles)));
+        }
+        if (scenario.chance(30)) {
+            Action action = scenario.oneOf(Action.CREATE, Action.DELETE, Action.FORGET, Action.REGAIN);
+            AccessToken token =
+                    AccessToken.of("mq_" + action, "user", "job", Instant.EPOCH, Optional.empty(), List.of());
+            EditAccessEntryCommand change =
+                    EditAccessEntryCommand.of(action, user).revokingTokens(scenario.chance(50));
+            world.call(
+                    "create a token",
+                    broker -> broker.accessEntries().edit(EditAccessEntryCommand.of(Action.PUT, token.toEntry())));
+            world.call(
+                    "create, delete, forget or reset a user",
+                    broker -> broker.accessEntries().edit(change));
         }
         world.call(
                 "change a user",

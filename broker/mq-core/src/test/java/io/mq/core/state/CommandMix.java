@@ -18,6 +18,7 @@ import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.ScheduleCommandMix;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
 import io.mq.core.command.access.EditAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand.Action;
 import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
@@ -279,7 +280,11 @@ final class CommandMix {
         int action = random.nextInt(3);
         if (action == 1 && entry.key().type() == AccessEntry.Type.USER) {
             AccessEntry nothing = new AccessEntry(entry.key(), Map.of());
-            return new EditAccessEntryCommand(nothing, Set.of("role" + random.nextInt(3)), user.roles());
+            Action edit = List.of(Action.values()).get(random.nextInt(Action.values().length));
+            return edit == Action.ALTER
+                    ? EditAccessEntryCommand.alter(nothing, Set.of("role" + random.nextInt(3)), user.roles())
+                            .revokingTokens(random.nextBoolean())
+                    : EditAccessEntryCommand.of(edit, entry);
         }
         return action == 0
                 ? new DeleteAccessEntryCommand(entry.key())

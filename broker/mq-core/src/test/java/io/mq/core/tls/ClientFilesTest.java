@@ -96,6 +96,15 @@ class ClientFilesTest {
     }
 
     @Test
+    void passwordFileMayHaveAByteOrderMarkAndEmptyLines() throws Exception {
+        openSsl.run("pkcs8 -topk8 -in server.key -out key -passout file:password");
+        Files.writeString(openSsl.file("notepad"), "\uFEFFof-no-worth\r\n\r\n");
+
+        assertThat(chainSubjects(read(CERTIFICATE, "server.pem", KEY, "key", PASSWORD, "notepad")))
+                .containsExactly("CN=server");
+    }
+
+    @Test
     void acceptsEcParametersBlockBeforeKey() throws Exception {
         openSsl.run("ecparam -name prime256v1 -out curve");
         openSsl.run("ec -in server.key -no_public -out key");

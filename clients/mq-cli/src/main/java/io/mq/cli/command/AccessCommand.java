@@ -46,13 +46,13 @@ public record AccessCommand(CliInvocation call) {
     }
 
     @Command(name = "set-password", description = "The same as 'mq user set-password'.")
-    void setPassword(@Parameters(paramLabel = "USER") String name, @Mixin UserCommand.NewPassword password) {
-        new UserCommand(call).setPassword(name, password);
+    void setPassword(@Mixin UserCommand.PasswordChange change) {
+        new UserCommand(call).setPassword(change);
     }
 
     @Command(name = "delete-user", description = "The same as 'mq user delete'.")
-    void deleteUser(@Parameters(paramLabel = "USER") String name) {
-        new UserCommand(call).delete(name);
+    void deleteUser(@Mixin UserCommand.Deletion user) {
+        new UserCommand(call).delete(user);
     }
 
     @Command(name = "rules", description = "List access rules, except the predefined rules of the built-in roles.")
@@ -60,30 +60,42 @@ public record AccessCommand(CliInvocation call) {
         call.relay("GET", Route.of("access", "rules"), null);
     }
 
+    static final class NewRule {
+
+        @Parameters(index = "0", paramLabel = "SUBJECT")
+        private String subject;
+
+        @Parameters(index = "1", paramLabel = "OPERATIONS")
+        private String operations;
+
+        @Parameters(index = "2", paramLabel = "RESOURCE")
+        private String resource;
+
+        @Option(
+                names = "--custom-role",
+                description = "Confirm a new role whose name resembles a built-in role, such as consumers.")
+        private boolean isCustomRole;
+    }
+
     @Command(name = "allow", description = "Add a rule that allows operations for a user or role.")
-    void allow(
-            @Parameters(paramLabel = "SUBJECT") String subject,
-            @Parameters(paramLabel = "OPERATIONS") String operations,
-            @Parameters(paramLabel = "RESOURCE") String resource) {
-        addRule("allow", subject, operations, resource);
+    void allow(@Mixin NewRule rule) {
+        addRule("allow", rule);
     }
 
     @Command(
             name = "deny",
             description = "Add a rule that denies operations for a user or role. Deny rules override allow rules.")
-    void deny(
-            @Parameters(paramLabel = "SUBJECT") String subject,
-            @Parameters(paramLabel = "OPERATIONS") String operations,
-            @Parameters(paramLabel = "RESOURCE") String resource) {
-        addRule("deny", subject, operations, resource);
+    void deny(@Mixin NewRule rule) {
+        addRule("deny", rule);
     }
 
-    private void addRule(String effect, String subject, String operations, String resource) {
-        Json rule = parseSubject(subject)
+    private void addRule(String effect, NewRule rule) {
+        Json body = parseSubject(rule.subject)
                 .with("effect", effect)
-                .with("operations", List.of(operations.split(",", -1)))
-                .with("resource", resource(resource));
-        call.relay("POST", Route.of("access", "rules"), rule);
+                .with("operations", List.of(rule.operations.split(",", -1)))
+                .with("resource", resource(rule.resource))
+                .with("customRole", rule.isCustomRole ? true : null);
+        call.relay("POST", Route.of("access", "rules"), body);
     }
 
     /** Parses {@code role:NAME} or {@code user:NAME}. A name without a prefix means a user. */
@@ -110,11 +122,19 @@ public record AccessCommand(CliInvocation call) {
     void explain(
             @Parameters(paramLabel = "USER") String user,
             @Parameters(paramLabel = "OPERATION") String operation,
-            @Parameters(paramLabel = "RESOURCE") String resource) {
+            @Parameters(paramLabel = "RESOURCE") String resource,
+            @Option(
+                            names = "--provider-role",
+                            split = ",",
+                            paramLabel = "ROLE",
+                            description = "A role that the user gets from single sign-on or an identity store, after"
+                                    + " mapping. mq knows these only for the caller.")
+                    List<String> roles) {
         call.relay(
                 "GET",
                 Route.of("access", "why")
                         .with("user", user)
+                        .with("providerRoles", roles == null ? null : String.join(",", roles))
                         .with("operation", operation)
                         .with("resource", resource(resource)),
                 null);

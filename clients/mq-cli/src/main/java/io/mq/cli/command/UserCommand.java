@@ -60,8 +60,37 @@ public record UserCommand(CliInvocation call) {
                 description = "Create a user who authenticates only with a certificate or token.")
         private boolean isWithoutPassword;
 
+        @Option(
+                names = "--take-over",
+                description = "Confirm that rules with %%u may give this user topics or groups of another user.")
+        private boolean takesOver;
+
         @Mixin
         private NewPassword password;
+    }
+
+    static final class PasswordChange {
+
+        @Parameters(paramLabel = "USER")
+        private String name;
+
+        @Option(names = "--revoke-tokens", description = "Also revoke the user's API tokens.")
+        private boolean revokesTokens;
+
+        @Mixin
+        private NewPassword password;
+    }
+
+    static final class Deletion {
+
+        @Parameters(paramLabel = "USER")
+        private String name;
+
+        @Option(
+                names = "--forget",
+                description = "Free the name, also of a user who is already deleted. A certificate or single sign-on"
+                        + " can then use it again.")
+        private boolean forgets;
     }
 
     @Command(name = "list", aliases = "ls", description = "List users and their roles.")
@@ -78,7 +107,10 @@ public record UserCommand(CliInvocation call) {
         call.relay(
                 "POST",
                 USERS,
-                Json.of("name", user.name).with("roles", user.roles).with("password", password));
+                Json.of("name", user.name)
+                        .with("roles", user.roles)
+                        .with("password", password)
+                        .with("takeOver", user.takesOver ? true : null));
     }
 
     @Command(name = "set-roles", description = "Replace a user's roles.")
@@ -91,17 +123,41 @@ public record UserCommand(CliInvocation call) {
     @Command(
             name = "set-password",
             aliases = "passwd",
-            description = "Change a user's password, and end the open calls that use the old password.")
-    void setPassword(@Parameters(paramLabel = "USER") String name, @Mixin NewPassword password) {
-        call.relay("PATCH", USERS.belowUser(name), Json.of("password", password.read(call.shell())));
+            description = "Change a user's password, end their console sessions and open calls, and list their tokens.")
+    void setPassword(@Mixin PasswordChange change) {
+        String password = change.password.read(call.shell());
+        // Ask first, because users who change their own password cannot make another call with the old one.
+        boolean revokes = change.revokesTokens || (call.asks() && offerToRevoke(change.name));
+        call.relay(
+                "PATCH",
+                USERS.belowUser(change.name),
+                Json.of("password", password).with("revokeTokens", revokes ? true : null));
+    }
+
+    private boolean offerToRevoke(String user) {
+        List<Json> tokens = call.rest().get(Route.of("access", "tokens")).objects("tokens").stream()
+                .filter(token -> token.text("owner").equals(user)
+                        && !token.find("session").equals(Optional.of("true")))
+                .toList();
+        tokens.forEach(token -> call.shell()
+                .printStatus("Token %s (%s), created %s"
+                        .formatted(token.text("id"), token.text("label"), token.text("createdAt"))));
+        return !tokens.isEmpty()
+                && call.shell().confirm("Revoke these tokens too, as you should if the old password was stolen?");
+    }
+
+    @Command(name = "revoke-tokens", description = "Revoke all API tokens of a user, and end their open calls.")
+    void revokeTokens(@Parameters(paramLabel = "USER") String name) {
+        call.confirm("Revoke all tokens of '" + name + "'");
+        call.relay("PATCH", USERS.belowUser(name), Json.of("revokeTokens", true));
     }
 
     @Command(
             name = "delete",
             aliases = {"rm", "del", "remove"},
-            description = "Delete a user, including their tokens and access rules.")
-    void delete(@Parameters(paramLabel = "USER") String name) {
-        call.confirmTarget("Delete user '" + name + "'");
-        call.relay("DELETE", USERS.belowUser(name), null);
+            description = "Delete a user, including their tokens and access rules, and lock the name out.")
+    void delete(@Mixin Deletion user) {
+        call.confirmTarget("Delete user '" + user.name + "'");
+        call.relay("DELETE", USERS.belowUser(user.name).with("forget", user.forgets ? true : null), null);
     }
 }

@@ -37,7 +37,7 @@ final class RestVisits {
                         .allowPlainTextSignIn()
                         .build(),
                 client -> AgeingNode.get(client.producer(Visit.TOPIC).send(Message.of("signed"))));
-        node.rest("DELETE", "access/users/" + visit.name(), "");
+        node.rest("DELETE", "access/users/" + visit.name() + "?forget=true", "");
     }
 
     private static String createToken(AgeingNode node, String owner) throws IOException, InterruptedException {

@@ -505,6 +505,19 @@ class ConsoleIT {
     }
 
     @Test
+    void newPasswordOffersToRevokeTokensAndKeepsTheOwnBrowserSignedIn() {
+        api.call("POST", "access/users", Map.of("name", "rosa"));
+        api.call("POST", "access/tokens", Map.of("owner", "rosa", "label", "stolen"));
+
+        browser.open("access/users").reload().press("Edit rosa").fill("New password", PASSWORD);
+        browser.keys(ENTER).sees("stolen, created").press("Revoke tokens").sees("Revoked the tokens of rosa");
+        assertThat(api.get("access/tokens").toString()).doesNotContain("stolen");
+
+        browser.press("Edit root").fill("New password", PASSWORD).keys(ENTER).sees("Saved root");
+        browser.reload().sees("root admin");
+    }
+
+    @Test
     void keyboardShortcutsNavigateAndSearch() throws IOException {
         browser.open("cluster")
                 .press("Keys")

@@ -122,7 +122,7 @@ public record Login(Optional<Path> authorities, Optional<String> user, Optional<
 
     private static String text(Path file) {
         try {
-            return Files.readString(file).strip();
+            return Files.readString(file).replaceAll("\\A\\x{FEFF}|\\v+\\z", "");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

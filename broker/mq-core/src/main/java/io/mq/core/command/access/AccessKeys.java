@@ -14,6 +14,15 @@ final class AccessKeys {
         Fields.put(out.addInt8(key.type().number()), key.name());
     }
 
+    static void put(Packer out, AccessEntry entry) {
+        put(out, entry.key());
+        Fields.put(out, entry.fieldBytes());
+    }
+
+    static AccessEntry readEntry(ByteBuffer source) {
+        return AccessEntry.read(read(source), Fields.bytes(source));
+    }
+
     static AccessEntry.Key read(ByteBuffer source) {
         return new AccessEntry.Key(AccessEntry.Type.of(source.get()), Fields.text(source));
     }

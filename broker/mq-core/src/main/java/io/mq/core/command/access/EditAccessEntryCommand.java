@@ -2,57 +2,82 @@ package io.mq.core.command.access;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
-import io.mq.core.access.User;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandTraits.QueueGrowth;
 import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
 import io.mq.core.command.Fields;
-import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.message.Packer;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * Changes a user or a quota by a difference, so that concurrent changes keep each other's results. Returns whether the
- * entry is new, which only a quota can be.
+ * Changes a user, token, rule or quota together with all that follows from the change, as {@link AccessEdit} works it
+ * out. Returns whether anything was stored or deleted.
  *
- * @param change the fields to set
+ * @param change the entry, or the fields to set
  * @param added the roles that a user gains
  * @param removed the roles that a user loses, or the fields that a quota loses
+ * @param revokesTokens whether a user's API tokens are deleted
+ * @param author empty for a change by mq itself, which may also leave no administrator
  */
-public record EditAccessEntryCommand(AccessEntry change, Set<String> added, Set<String> removed)
+public record EditAccessEntryCommand(
+        Action action,
+        AccessEntry change,
+        Set<String> added,
+        Set<String> removed,
+        boolean revokesTokens,
+        Optional<Author> author)
         implements Command<Boolean> {
+
+    /** Stored by ordinal. */
+    public enum Action {
+        /** Stores or replaces a token, rule or quota. */
+        PUT,
+        /** Stores a user who must not exist. */
+        CREATE,
+        /** Changes a user or quota by a difference, so that concurrent changes keep each other's results. */
+        ALTER,
+        /** Deletes an entry. A user's name stays locked out. */
+        DELETE,
+        /** Deletes a user, or the record of a deleted user, and frees the name. */
+        FORGET,
+        /** Stores an administrator from {@code mq secure}, and deletes whatever would keep that user out. */
+        REGAIN
+    }
 
     public EditAccessEntryCommand {
         added = Set.copyOf(added);
         removed = Set.copyOf(removed);
     }
 
-    /** Returns the command that has the same effect on this state. */
-    public PutAccessEntryCommand resolve(AccessPolicy policy) {
-        String name = change.key().name();
-        if (change.key().type() == AccessEntry.Type.USER) {
-            Set<String> roles = new HashSet<>(policy.user(name).map(User::roles).orElse(Set.of()));
-            roles.addAll(added);
-            roles.removeAll(removed);
-            return new PutAccessEntryCommand(
-                    change.with(User.change(name, Optional.empty(), Optional.empty(), Optional.of(roles))),
-                    Expected.SOMETHING);
-        }
-        Map<String, String> fields =
-                new HashMap<>(policy.find(change.key()).map(AccessEntry::fields).orElse(Map.of()));
-        fields.putAll(change.fields());
-        fields.keySet().removeAll(removed);
-        return new PutAccessEntryCommand(new AccessEntry(change.key(), fields), Expected.ANYTHING);
+    public static EditAccessEntryCommand of(Action action, AccessEntry entry) {
+        return new EditAccessEntryCommand(action, entry, Set.of(), Set.of(), false, Optional.empty());
+    }
+
+    public static EditAccessEntryCommand of(Action action, AccessEntry.Key key) {
+        return of(action, new AccessEntry(key, Map.of()));
+    }
+
+    public static EditAccessEntryCommand alter(AccessEntry change, Set<String> added, Set<String> removed) {
+        return new EditAccessEntryCommand(Action.ALTER, change, added, removed, false, Optional.empty());
+    }
+
+    public EditAccessEntryCommand revokingTokens(boolean revokes) {
+        return new EditAccessEntryCommand(action, change, added, removed, revokes, author);
+    }
+
+    public EditAccessEntryCommand by(Optional<Author> newAuthor) {
+        return new EditAccessEntryCommand(action, change, added, removed, revokesTokens, newAuthor);
+    }
+
+    public AccessEdit against(AccessPolicy policy) {
+        return new AccessEdit(this, policy);
     }
 
     @Override
@@ -62,27 +87,39 @@ public record EditAccessEntryCommand(AccessEntry change, Set<String> added, Set<
 
     @Override
     public CommandTraits traits() {
+        if (action == Action.DELETE || action == Action.FORGET || action == Action.REGAIN) {
+            // The record of a deleted user is smaller than the user, and regaining access must work when memory is
+            // full.
+            return CommandTraits.BOOKKEEPING;
+        }
         return new CommandTraits(
                 List.of(),
                 budget -> budget.reserveAccessEntry(
-                        change.key().type(), policy -> resolve(policy).heapGrowth(policy)),
+                        change.key().type(), policy -> against(policy).put().heapGrowth(policy)),
                 QueueGrowth.NONE,
                 Reserve.IF_SMALL,
                 OptionalLong.empty());
     }
 
     @Override
+    @SuppressWarnings("EnumOrdinal") // The ordinal is part of the stored format.
     public void pack(Packer out) {
-        AccessKeys.put(out, change.key());
-        Fields.put(out, change.fieldBytes());
-        Fields.put(out, new TreeSet<>(added), name -> Fields.put(out, name));
-        Fields.put(out, new TreeSet<>(removed), name -> Fields.put(out, name));
+        out.addInt8((byte) action.ordinal());
+        AccessKeys.put(out, change);
+        Author.putNames(out, added);
+        Author.putNames(out, removed);
+        out.addInt8((byte) (revokesTokens ? 1 : 0));
+        Fields.put(out, author.stream().toList(), each -> each.pack(out));
     }
 
+    @SuppressWarnings("EnumOrdinal") // The ordinal is part of the stored format.
     public static EditAccessEntryCommand read(ByteBuffer source) {
         return new EditAccessEntryCommand(
-                AccessEntry.read(AccessKeys.read(source), Fields.bytes(source)),
-                Set.copyOf(Fields.list(source, Fields::text)),
-                Set.copyOf(Fields.list(source, Fields::text)));
+                Action.values()[source.get()],
+                AccessKeys.readEntry(source),
+                Author.readNames(source),
+                Author.readNames(source),
+                source.get() != 0,
+                Fields.list(source, Author::read).stream().findFirst());
     }
 }

@@ -10,7 +10,6 @@ import io.mq.core.command.CommandTraits.QueueGrowth;
 import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.Fields;
 import io.mq.core.message.Packer;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -45,6 +44,9 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
 
     @Override
     public int requiredLevel() {
+        if (entry.key().type() == AccessEntry.Type.DELETED_USER) {
+            return FeatureLevels.RELEASE_0_7;
+        }
         return AccessRule.altersGroups(entry) || entry.isForScram() ? FeatureLevels.RELEASE_0_6 : type().level();
     }
 
@@ -62,9 +64,7 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
     @SuppressWarnings("EnumOrdinal") // The ordinal is part of the stored format.
     public void pack(Packer out) {
         out.addInt8((byte) expected.ordinal());
-        AccessKeys.put(out, entry.key());
-        byte[] fields = entry.fieldBytes();
-        Fields.put(out, fields);
+        AccessKeys.put(out, entry);
     }
 
     /**
@@ -86,9 +86,6 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
 
     public static PutAccessEntryCommand read(ByteBuffer source) {
         Expected expected = Expected.values()[source.get()];
-        AccessEntry.Key key = AccessKeys.read(source);
-        byte[] fields = new byte[source.getInt()];
-        source.get(fields);
-        return new PutAccessEntryCommand(AccessEntry.read(key, fields), expected);
+        return new PutAccessEntryCommand(AccessKeys.readEntry(source), expected);
     }
 }

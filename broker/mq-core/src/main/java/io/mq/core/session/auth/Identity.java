@@ -22,6 +22,15 @@ public sealed interface Identity {
      */
     Optional<Caller> caller(AccessPolicy policy, Instant now);
 
+    /** Says why {@link #caller} is empty, and what to do. */
+    static String whyInvalid(Identity identity, AccessPolicy policy) {
+        String name =
+                identity instanceof Named named ? named.name() : identity instanceof Certified own ? own.name() : "";
+        return policy.isDeleted(name)
+                ? "the user '%s' was deleted; ask an administrator to add it again".formatted(name)
+                : "the password, token or certificate of this call is no longer valid; sign in again";
+    }
+
     /** Returns the identity of a user who signed in with a password. */
     static Identity ofPassword(String name, String hash) {
         return new Password(name, hash);
@@ -100,7 +109,9 @@ public sealed interface Identity {
         @Override
         public Optional<Caller> caller(AccessPolicy policy, Instant now) {
             Set<String> roles = policy.user(name).map(User::roles).orElse(Set.of());
-            return now.isBefore(end) ? Optional.of(new Caller(name, roles, List.of())) : Optional.empty();
+            return now.isBefore(end) && !policy.isDeleted(name)
+                    ? Optional.of(new Caller(name, roles, List.of()))
+                    : Optional.empty();
         }
     }
 
@@ -133,11 +144,13 @@ public sealed interface Identity {
 
         @Override
         public Optional<Caller> caller(AccessPolicy policy, Instant now) {
-            if (!now.isBefore(end) || isNameTaken(policy)) {
+            // Read the user first: one who is deleted meanwhile must not appear as a caller without its roles.
+            Optional<User> account = policy.user(name);
+            if (!now.isBefore(end) || account.flatMap(User::passwordHash).isPresent() || policy.isDeleted(name)) {
                 return Optional.empty();
             }
             Set<String> all = new HashSet<>(roles);
-            policy.user(name).ifPresent(user -> all.addAll(user.roles()));
+            account.ifPresent(user -> all.addAll(user.roles()));
             return Optional.of(new Caller(name, all, List.of(), denyOnlyRoles));
         }
     }

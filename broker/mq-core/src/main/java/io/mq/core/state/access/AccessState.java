@@ -8,6 +8,7 @@ import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.User;
+import io.mq.core.command.access.AccessEdit;
 import io.mq.core.command.access.DeleteAccessEntryCommand;
 import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand;
@@ -54,10 +55,14 @@ public final class AccessState implements StatePart {
     }
 
     private Boolean edit(EditAccessEntryCommand command) {
-        PutAccessEntryCommand resolved = command.resolve(policy);
-        // Roles that were added meanwhile may have filled the field.
-        resolved.entry().requireStorable();
-        return put(resolved);
+        AccessEdit edit = command.against(policy);
+        edit.check();
+        Optional<PutAccessEntryCommand> stored = edit.stored();
+        List<AccessEntry.Key> deleted = edit.deleted();
+        // Storing comes first because it can refuse, and so that no reader sees a deleted user without its record.
+        stored.ifPresent(this::put);
+        deleted.forEach(this::delete);
+        return stored.isPresent() || !deleted.isEmpty();
     }
 
     private Boolean put(PutAccessEntryCommand command) {

@@ -139,7 +139,7 @@ public final class SharedClient {
 
     private static String readToken(Path file) {
         try {
-            return Files.readString(file).strip();
+            return Files.readString(file).replace("\uFEFF", "").strip();
         } catch (IOException e) {
             throw new UncheckedIOException("tokenFile " + file + " cannot be read: " + e, e);
         }

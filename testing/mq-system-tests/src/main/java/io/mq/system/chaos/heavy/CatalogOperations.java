@@ -214,7 +214,10 @@ final class CatalogOperations {
                     .mapToObj(role -> own.text(chars))
                     .collect(Collectors.toSet());
             app.deleteLater(api -> api.admin()
-                    .deleteUser(DeleteUserRequest.newBuilder().setName(user).build()));
+                    .deleteUser(DeleteUserRequest.newBuilder()
+                            .setName(user)
+                            .setForget(true)
+                            .build()));
             if (own.oneIn(2)) {
                 app.send(api -> api.restAndDiscard("POST", "access/users", Map.of("name", user, "roles", roles)));
             } else {

@@ -1,0 +1,55 @@
+package io.mq.core.access;
+
+import io.mq.core.access.Permissions.Decision;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Why an operation is allowed or denied.
+ *
+ * @param rule the deciding rule; empty if no rule matches, or if the token's limits exclude the operation
+ * @param note what else decides, or what the answer could not take into account
+ */
+public record AccessExplanation(boolean isAllowed, Optional<AccessRule> rule, Optional<String> note) {
+
+    public static AccessExplanation of(AccessPolicy policy, Caller caller, Operation operation, Resource resource) {
+        Permissions permissions = policy.permissionsOf(caller);
+        Decision decision = permissions.decide(operation, resource);
+        return new AccessExplanation(
+                decision.isAllowed(),
+                decision.rule(),
+                decision.rule().isPresent() ? Optional.empty() : permissions.explainOwnNames(operation, resource));
+    }
+
+    /** @param providerRoles the user's roles from an identity provider, after mapping; empty if they are not known */
+    public static AccessExplanation of(
+            AccessPolicy policy, String name, Set<String> providerRoles, Operation operation, Resource resource) {
+        if (policy.isDeleted(name)) {
+            return new AccessExplanation(
+                    false, Optional.empty(), Optional.of("this user was deleted, and cannot sign in"));
+        }
+        Optional<User> user = policy.user(name);
+        boolean hasPassword = user.flatMap(User::passwordHash).isPresent();
+        Set<String> roles = new HashSet<>(hasPassword ? Set.of() : providerRoles);
+        user.ifPresent(found -> roles.addAll(found.roles()));
+        AccessExplanation explanation = of(policy, new Caller(name, roles, List.of()), operation, resource);
+        if (hasPassword && !providerRoles.isEmpty()) {
+            return explanation.noting("this user has a password, and so gets no roles from an identity provider");
+        }
+        if (!hasPassword && providerRoles.isEmpty()) {
+            return explanation.noting((user.isEmpty() ? "mq has no user of this name, and" : "mq")
+                    + " cannot tell which roles an identity provider gives this user. They may allow or deny more;"
+                    + " name them as provider roles to include them");
+        }
+        return explanation;
+    }
+
+    private AccessExplanation noting(String text) {
+        return new AccessExplanation(
+                isAllowed,
+                rule,
+                Optional.of(note.map(first -> first + "; " + text).orElse(text)));
+    }
+}

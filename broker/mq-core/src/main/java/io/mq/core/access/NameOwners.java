@@ -1,0 +1,149 @@
+package io.mq.core.access;
+
+import io.mq.core.message.Names;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides whose a topic or group name is, where a pattern with {@code %u} matches it for several users. Under
+ * {@code %u-*}, the name {@code shop-eu-orders} is that of {@code shop-eu} if this user exists or was deleted, and
+ * otherwise that of {@code shop}. See docs/decisions/users.md.
+ *
+ * <p>One thread modifies it. Any thread may read it.
+ */
+public final class NameOwners {
+
+    /** The names of users and deleted users. */
+    private final NavigableSet<String> known = new ConcurrentSkipListSet<>();
+
+    /** The forms of the allow rules with {@code %u}, each with its number of rules. */
+    private final Map<Form, Integer> forms = new ConcurrentHashMap<>();
+
+    /**
+     * The text around the first {@code %u} of a pattern.
+     *
+     * @param separator the character after it, or "" for {@code %u*}; absent if the pattern is an exact name
+     */
+    private record Form(Resource.Kind kind, String lead, Optional<String> separator) {
+
+        static Form of(Permission permission) {
+            String pattern = permission.pattern();
+            return new Form(
+                    permission.kind(),
+                    pattern.substring(0, pattern.indexOf(Permission.USER)),
+                    Optional.of(permission.separator()).filter(any -> permission.isPrefix()));
+        }
+
+        /** Returns the patterns of all names that begin with a user's name in this form. */
+        Stream<Permission> namesOf(String user) {
+            String stem = lead + user;
+            return separator.equals(Optional.of(""))
+                    ? Stream.of(Permission.names(kind, stem, true))
+                    : Stream.concat(
+                            Stream.of(Permission.names(kind, stem, false)),
+                            Permission.SEPARATORS.stream().map(each -> Permission.names(kind, stem + each, true)));
+        }
+    }
+
+    NameOwners() {}
+
+    void setKnown(String user, boolean isKnown) {
+        if (isKnown && !resemblesDeadLetters(user)) {
+            known.add(user);
+        } else {
+            known.remove(user);
+        }
+    }
+
+    /** @param change 1 for an added rule, and -1 for a removed one */
+    void count(AccessRule rule, int change) {
+        if (rule.allows() && rule.permission().hasUser()) {
+            forms.merge(Form.of(rule.permission()), change, (a, b) -> a + b == 0 ? null : a + b);
+        }
+    }
+
+    void clear() {
+        known.clear();
+        forms.clear();
+    }
+
+    /** Returns what an allow rule or a token's limit gives to a user. It leaves out the names of other users. */
+    Permission grant(Permission permission, String user) {
+        if (!permission.hasUser()) {
+            return permission;
+        }
+        Permission matched = permission.forUser(user);
+        if (resemblesDeadLetters(user) || (!known.contains(user) && isAmbiguous(user))) {
+            return matched.except(List.of(Permission.names(permission.kind(), "", true)));
+        }
+        Form own = Form.of(permission);
+        return matched.except(Stream.concat(Stream.of(own), forms.keySet().stream())
+                .filter(form -> form.kind == own.kind)
+                .flatMap(form -> namesOfOthers(form, own.lead + user, user))
+                .filter(matched::overlaps)
+                .distinct()
+                .toList());
+    }
+
+    /** Returns the names that begin with {@code stem}, but that the form gives to someone other than {@code user}. */
+    private Stream<Permission> namesOfOthers(Form form, String stem, String user) {
+        if (form.lead.startsWith(stem)) {
+            return Stream.of(Permission.names(form.kind, form.lead, true));
+        }
+        if (!stem.startsWith(form.lead)) {
+            return Stream.empty();
+        }
+        String start = stem.substring(form.lead.length());
+        return known.subSet(start, start + Character.MAX_VALUE).stream()
+                .filter(other -> !other.equals(user))
+                .flatMap(form::namesOf);
+    }
+
+    /** Returns whether an allow rule could give this user's names to another user, unless mq knows the former. */
+    public boolean isAmbiguous(String user) {
+        return forms.keySet().stream()
+                .anyMatch(form -> form.separator.filter(user::contains).isPresent());
+    }
+
+    /** Returns whether a user with a shorter name could reach the resource if mq forgot this user. */
+    public boolean shields(String user, Resource resource) {
+        return forms.keySet().stream()
+                .anyMatch(form ->
+                        form.separator.filter(user::contains).isPresent() && isLongestMatch(form, user, resource));
+    }
+
+    /** @param creator the resource's creator, who counts even if mq does not know that user */
+    Optional<String> displacedBy(String newUser, Resource resource, Optional<String> creator) {
+        if (known.contains(newUser) || creator.equals(Optional.of(newUser))) {
+            return Optional.empty();
+        }
+        return forms.keySet().stream()
+                .filter(form -> form.separator.isPresent()
+                        && resource.name().startsWith(form.lead + newUser)
+                        && isLongestMatch(form, newUser, resource))
+                .flatMap(form -> IntStream.range(1, newUser.length())
+                        .filter(end -> newUser.startsWith(form.separator.get(), end))
+                        .mapToObj(end -> newUser.substring(0, end)))
+                .filter(shorter -> known.contains(shorter) || creator.equals(Optional.of(shorter)))
+                .max(Comparator.naturalOrder());
+    }
+
+    private boolean isLongestMatch(Form form, String user, Resource resource) {
+        Predicate<Permission> matches = names -> names.matches(resource.kind(), resource.name());
+        return form.namesOf(user).anyMatch(matches)
+                && namesOfOthers(form, form.lead + user, user).noneMatch(matches);
+    }
+
+    /** The dead letters of {@code shop} are in {@code shop.dlq}, which must not be the name of a user's topic. */
+    private static boolean resemblesDeadLetters(String user) {
+        return Names.originOfDeadLetters(user).isPresent();
+    }
+}

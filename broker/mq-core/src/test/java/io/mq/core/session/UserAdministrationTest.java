@@ -1,0 +1,325 @@
+package io.mq.core.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mq.core.access.AccessEntry;
+import io.mq.core.access.AccessExplanation;
+import io.mq.core.access.AccessRule;
+import io.mq.core.access.AccessToken;
+import io.mq.core.access.Operation;
+import io.mq.core.access.Permission;
+import io.mq.core.access.Quota;
+import io.mq.core.access.QuotaLimit;
+import io.mq.core.access.Resource.Kind;
+import io.mq.core.access.Subject;
+import io.mq.core.access.User;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.access.Author;
+import io.mq.core.command.access.EditAccessEntryCommand;
+import io.mq.core.command.access.EditAccessEntryCommand.Action;
+import io.mq.core.error.Reason;
+import io.mq.core.session.AccessAdministration.UserChange;
+import io.mq.core.session.auth.Identity;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes of users and rules neither grant by accident nor lock everybody out. */
+class UserAdministrationTest extends SessionFixture {
+
+    private void restartAtLevel(int level) throws IOException {
+        fixture.restartAtLevel(level);
+        openSessions();
+    }
+
+    private Session external(String name, String... roles) {
+        return forwarded(Identity.ofName(name, Set.of(roles), now.plus(Duration.ofHours(1))));
+    }
+
+    private CompletableFuture<User> addUser(String name, String... roles) {
+        return admin.access().createUser(name, Optional.empty(), Set.of(roles));
+    }
+
+    private CompletableFuture<AccessRule> addRule(boolean allows, String role, String permission) {
+        return admin.access().addRule(allows, Subject.role(role), Permission.parse(permission));
+    }
+
+    private CompletableFuture<Boolean> edit(EditAccessEntryCommand command) {
+        return fixture.broker().accessEntries().edit(command);
+    }
+
+    private static Stream<String> readable(Session session, String... topics) {
+        return Stream.of(topics).filter(topic -> session.authorizer().allows(Operation.CONSUME, Kind.TOPIC, topic));
+    }
+
+    @Test
+    void deletedNameStaysLockedOutUntilItIsAddedOrForgotten() throws IOException {
+        addUser("kim").join();
+        deny("kim", "all topic:payroll");
+        admin.access().deleteUser("kim").join();
+        fixture.restart();
+        openSessions();
+
+        assertThat(assertRefused(Reason.UNAUTHENTICATED, () -> external("kim", "consumer")))
+                .hasMessageContaining("was deleted");
+        assertThat(admin.access().deletedUsers()).containsExactly("kim");
+        assertRefused(
+                Reason.USER_NOT_FOUND, () -> admin.access().deleteUser("kim").join());
+
+        addUser("kim").join();
+        assertThat(readable(external("kim", "consumer"), "news")).hasSize(1);
+
+        admin.access().deleteUser("kim").join();
+        admin.access().forgetUser("kim").join();
+        assertThat(admin.access().deletedUsers()).isEmpty();
+        assertThat(readable(external("kim", "consumer"), "news")).hasSize(1);
+        assertRefused(
+                Reason.USER_NOT_FOUND, () -> admin.access().forgetUser("kim").join());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.RELEASE_0_4, FeatureLevels.RELEASE_0_6})
+    void deletionLeavesDenyRulesUntilAnUpgradeHasFinished(int level) throws IOException {
+        restartAtLevel(level);
+        addUser("kim").join();
+
+        admin.access().deleteUser("kim").join();
+
+        assertThat(external("kim", "admin").authorizer().isLockedOut()).isTrue();
+        addRule(true, "team", "consume topic:%u-*").join();
+        addUser("shop-eu").join();
+        assertRefused(
+                Reason.UPGRADE_UNFINISHED,
+                () -> admin.access().deleteUser("shop-eu").join());
+    }
+
+    @Test
+    void nameBelongsToTheUserWithTheLongestMatchEvenAfterItsDeletion() {
+        String[] topics = {"shop-orders", "shop-europe", "shop-eu", "shop-eu.dlq", "shop-eu-orders"};
+        addRule(true, "team", "all topic:%u-*").join();
+        Session shop = user("shop", "team");
+        Session europe = user("shop-eu", "team");
+        fixture.create("shop-eu-orders", 1);
+
+        assertThat(readable(shop, topics)).containsExactly("shop-orders", "shop-europe");
+        assertThat(readable(europe, topics)).containsExactly("shop-eu-orders");
+        assertThat(admin.access()
+                        .explain(Optional.of("shop"), "consume", "topic:shop-eu-orders")
+                        .note())
+                .hasValueSatisfying(note -> assertThat(note).contains("another user"));
+
+        admin.access().deleteUser("shop-eu").join();
+        assertThat(readable(shop, topics)).containsExactly("shop-orders", "shop-europe");
+        assertRefused(
+                Reason.INVALID_FIELD, () -> admin.access().forgetUser("shop-eu").join());
+
+        admin.deleteTopic("shop-eu-orders").join();
+        admin.access().forgetUser("shop-eu").join();
+        assertThat(readable(shop, topics)).containsExactly(topics);
+    }
+
+    @Test
+    void newUserTakesNoTopicFromAnotherUnlessConfirmed() {
+        addRule(true, "team", "all topic:%u-*").join();
+        Session shop = user("shop", "team");
+        fixture.create("shop-eu-orders", 1);
+
+        assertThat(readable(external("shop-eu", "team"), "shop-eu-orders")).isEmpty();
+        assertThat(assertRefused(Reason.INVALID_FIELD, () -> addUser("shop-eu").join()))
+                .hasMessageContaining("shop-eu-orders");
+        addUser("shop-us").join();
+
+        admin.access().createUser("shop-eu", Optional.empty(), Set.of(), true).join();
+        assertThat(readable(external("shop-eu", "team"), "shop-eu-orders")).hasSize(1);
+        assertThat(readable(shop, "shop-eu-orders")).isEmpty();
+    }
+
+    @Test
+    void placeholderNeedsASeparatorAndAStoredRuleWithoutOneStillSeparatesUsers() {
+        assertRefused(Reason.INVALID_FIELD, () -> addRule(true, "team", "all topic:%u*"));
+
+        put(new AccessRule(true, Subject.role("team"), Permission.parse("all topic:%u*")).toEntry());
+        user("alice", "team");
+
+        assertThat(readable(user("al", "team"), "al-orders", "alice-orders")).containsExactly("al-orders");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.RELEASE_0_6, FeatureLevels.RELEASE_0_7})
+    void onlyAdministratorStaysOne(int level) throws IOException {
+        restartAtLevel(level);
+        AccessAdministration access = admin.access();
+        Permission administer = Permission.parse("administer cluster");
+
+        assertRefused(
+                Reason.LAST_ADMINISTRATOR, () -> access.deleteUser("admin").join());
+        assertRefused(
+                Reason.LAST_ADMINISTRATOR, () -> access.forgetUser("admin").join());
+        assertRefused(
+                Reason.LAST_ADMINISTRATOR,
+                () -> access.alterUser("admin", Optional.empty(), Optional.of(Set.of("viewer")))
+                        .join());
+        assertRefused(
+                Reason.LAST_ADMINISTRATOR,
+                () -> access.addRule(false, Subject.user("admin"), administer).join());
+        AccessAdministration second = user("second", "admin").access();
+        assertRefused(
+                Reason.LAST_ADMINISTRATOR,
+                () -> addRule(false, "admin", "all cluster").join());
+
+        AccessRule own =
+                access.addRule(true, Subject.user("second"), administer).join();
+        access.deleteUser("admin").join();
+        second.alterUser("second", Optional.empty(), Optional.of(Set.of())).join();
+        assertRefused(
+                Reason.LAST_ADMINISTRATOR, () -> second.deleteRule(own.id()).join());
+    }
+
+    @Test
+    void administratorAtAProviderCounts() {
+        AccessAdministration access = external("kim", "admin").access();
+
+        access.deleteUser("admin").join();
+
+        assertRefused(
+                Reason.LAST_ADMINISTRATOR,
+                () -> access.addRule(false, Subject.role("admin"), Permission.parse("all cluster"))
+                        .join());
+    }
+
+    @Test
+    void stateMachineRefusesWhatAnEarlierCommandHasMadeWrong() {
+        user("second", "admin");
+        Optional<Author> anybody = Optional.of(new Author(Optional.empty(), Optional.empty()));
+        edit(EditAccessEntryCommand.of(Action.DELETE, new AccessEntry.Key(AccessEntry.Type.USER, "second"))
+                        .by(anybody))
+                .join();
+        assertRefused(
+                Reason.LAST_ADMINISTRATOR,
+                () -> edit(EditAccessEntryCommand.of(Action.DELETE, new AccessEntry.Key(AccessEntry.Type.USER, "admin"))
+                                .by(anybody))
+                        .join());
+
+        put(new User("kim", Optional.of("new hash"), Set.of(), "").toEntry());
+        AccessEntry stolen = User.change("kim", Optional.of("old hash"), Optional.empty(), Optional.empty());
+        AccessToken token = AccessToken.of("mq_late", "kim", "late", now, Optional.empty(), List.of());
+        assertRefused(
+                Reason.UNAUTHENTICATED,
+                () -> edit(EditAccessEntryCommand.of(Action.PUT, token.toEntry())
+                                .by(Optional.of(new Author(Optional.of(stolen), Optional.empty()))))
+                        .join());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.RELEASE_0_6, FeatureLevels.RELEASE_0_7})
+    void regainingAccessDeletesOnlyTheRulesThatKeepTheUserOut(int level) throws IOException {
+        restartAtLevel(level);
+        put(new AccessRule(false, Subject.role("admin"), Permission.parse("all cluster")).toEntry());
+        deny("admin", "administer cluster");
+        deny("admin", "consume topic:payroll");
+        deny("kim", "all cluster");
+        AccessEntry reset = new User("admin", Optional.of("hash"), Set.of("admin"), "origin").toEntry();
+
+        edit(EditAccessEntryCommand.of(Action.REGAIN, reset)).join();
+
+        assertThat(admin.access().rules())
+                .extracting(AccessRule::toString)
+                .containsExactly("deny user:admin consume topic:payroll", "deny user:kim all cluster");
+        assertThat(edit(EditAccessEntryCommand.of(Action.REGAIN, reset).revokingTokens(true))
+                        .join())
+                .as("a repetition changes something")
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "veiwer, viewer",
+        "admin operator, 'admin,operator'",
+        "Admin, admin",
+        "consumers, consumer",
+        "role:admin, admin"
+    })
+    void nearMissOfARoleIsRefusedUnlessARuleDefinesIt(String typed, String meant) {
+        AccessAdministration access = admin.access();
+        addUser("kim", "reviewer", "billing").join();
+
+        assertThat(assertRefused(
+                        Reason.INVALID_FIELD, () -> addUser("sam", typed).join()))
+                .hasMessageContaining("did you mean '%s'?", meant);
+        assertRefused(
+                Reason.INVALID_FIELD,
+                () -> access.alterUser("kim", Optional.empty(), Optional.of(Set.of(typed)))
+                        .join());
+        assertRefused(
+                Reason.INVALID_FIELD,
+                () -> addRule(false, typed, "all topic:payroll").join());
+        assertRefused(
+                Reason.INVALID_FIELD,
+                () -> access.setQuota(new Quota(Subject.role(typed), Map.of())).join());
+
+        access.addRule(true, Subject.role(typed), Permission.parse("consume topic:news"), true)
+                .join();
+        assertThat(addUser("sam", typed).join().roles()).containsExactly(typed);
+    }
+
+    @Test
+    void explanationUsesProviderRolesOrSaysThatItCannot() {
+        AccessExplanation unknown = admin.access().explain(Optional.of("kim"), "consume", "topic:news");
+        assertThat(unknown.isAllowed()).isFalse();
+        assertThat(unknown.note().orElseThrow()).contains("cannot tell which roles");
+
+        assertThat(List.of(
+                        admin.access().explain(Optional.of("kim"), Set.of("consumer"), "consume", "topic:news"),
+                        external("kim", "consumer").access().explain(Optional.of("kim"), "consume", "topic:news")))
+                .allMatch(known -> known.isAllowed() && known.note().isEmpty());
+        assertRefused(
+                Reason.PERMISSION_DENIED,
+                () -> external("kim").access().explain(Optional.of("kim"), Set.of("admin"), "consume", "topic:news"));
+    }
+
+    @Test
+    void auditSaysWhatChangedWithoutSecrets() {
+        AccessAdministration access = admin.access();
+        Subject kim = Subject.user("kim");
+        access.createUser("kim", Optional.of("first secret"), Set.of("viewer")).join();
+        String id = access.createToken(Optional.of("kim"), "job", Optional.empty(), List.of())
+                .join()
+                .token()
+                .id();
+        access.alterUser(
+                        "kim",
+                        new UserChange(
+                                Optional.of("second secret"), Optional.empty(), Set.of("consumer"), Set.of(), true))
+                .join();
+        access.deleteRule(access.addRule(false, kim, Permission.parse("all topic:payroll"))
+                        .join()
+                        .id())
+                .join();
+        access.setQuota(new Quota(kim, Map.of(QuotaLimit.TOPICS, 5L))).join();
+        access.alterQuota(new Quota(kim, Map.of(QuotaLimit.TOPICS, 7L)), Set.of())
+                .join();
+        access.deleteUser("kim").join();
+
+        assertThat(auditEvents)
+                .extracting(event -> event.action() + ": " + event.detail())
+                .containsExactly(
+                        "create: roles: viewer; password set",
+                        "create: owner: kim; label: job; expires: never; limits: none",
+                        "alter: roles: viewer → consumer, viewer; password changed; tokens revoked: %s (job)"
+                                .formatted(id),
+                        "create: rule: deny user:kim all topic:payroll",
+                        "delete: rule: deny user:kim all topic:payroll",
+                        "alter: topics: none → 5",
+                        "alter: topics: 5 → 7",
+                        "delete: roles: consumer, viewer; quota deleted: topics=7; name locked out");
+    }
+}
