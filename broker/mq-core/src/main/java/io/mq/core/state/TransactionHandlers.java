@@ -91,7 +91,9 @@ final class TransactionHandlers {
             state.transactors().update(header, ROLLED_BACK, now);
             return Optional.of(TransactionResult.refused(refusal));
         }
+        // These refusals leave the number unused, because a retry is encrypted anew and can commit.
         requireStorable(parts.batches());
+        parts.offsets().forEach(part -> state.offsets().requireStorable(part.partition(), part.metadata()));
         return Optional.empty();
     }
 

@@ -15,6 +15,8 @@ import io.mq.core.backlog.Status;
 import io.mq.core.broker.shard.ShardDataFixture;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.Command;
+import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.command.group.AssignPartitionCommand;
 import io.mq.core.command.group.CommitOffsetCommand;
@@ -358,6 +360,21 @@ class TransactionsTest {
 
         assertApplied(false);
         assertThat(abort(1)).isEqualTo(PREPARED);
+    }
+
+    @Test
+    void transactionWithPlainMetadataCanBeRetriedOnceTextsAreEncrypted() {
+        apply(new UseMasterKeyCommand(1));
+        apply(new RaiseLevelCommand(FeatureLevels.RELEASE_0_7));
+
+        assertThatThrownBy(() -> transact(1, committing("plain"))).hasMessageContaining("retry");
+
+        assertThat(transact(1, committing("")).status()).isEqualTo(COMMITTED);
+    }
+
+    private static TransactionParts committing(String metadata) {
+        OffsetPart part = new OffsetPart("readers", IN, 2, metadata, OptionalLong.empty(), OptionalLong.empty());
+        return new TransactionParts(List.of(), List.of(), List.of(part));
     }
 
     @Test

@@ -217,12 +217,12 @@ public final class GroupOffsets implements StatePart {
 
     private Committed commit(CommitOffsetCommand command) {
         requireCommittable(command);
+        requireStorable(command.partition(), command.metadata());
         return commitChecked(command);
     }
 
     public void requireCommittable(CommitOffsetCommand command) {
         requireInRange(command.partition(), command.offset());
-        requireStorable(command.partition(), command.metadata());
         command.generation()
                 .ifPresent(generation -> generations.requireLatest(
                         new GroupOffset.Key(command.group(), command.partition()), generation));
@@ -233,7 +233,7 @@ public final class GroupOffsets implements StatePart {
         keys.requireStorable(partition.topicId(), metadata);
     }
 
-    /** Applies a commit that has passed {@link #requireCommittable}. */
+    /** Applies a commit that has passed {@link #requireCommittable} and {@link #requireStorable}. */
     @StateMachineOnly
     public Committed commitChecked(CommitOffsetCommand command) {
         Optional<GroupOffset> present = find(command.group(), command.partition());
