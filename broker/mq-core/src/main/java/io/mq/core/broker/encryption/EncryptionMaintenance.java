@@ -304,7 +304,7 @@ public final class EncryptionMaintenance {
                     .filter(key -> key.masterKeyId() != used.orElse(key.masterKeyId()))
                     .count();
         }
-        return new EncryptionStatus(isComplete, isReadable, plainBytes(), formerKeys, List.copyOf(problems));
+        return new EncryptionStatus(isComplete, isReadable, this::plainBytes, formerKeys, List.copyOf(problems));
     }
 
     /**
