@@ -66,21 +66,15 @@ final class DerbyDatabase implements Closeable {
      */
     private static void create(Path directory) throws IOException, SQLException {
         Path unfinished = directory.resolveSibling(directory.getFileName() + UNFINISHED_SUFFIX);
-        NioDisk disk = new NioDisk();
-        disk.createDirectories(directory.getParent());
+        new NioDisk().createDirectories(directory.getParent());
         DerbySystem.start(directory.getParent());
         deleteTree(unfinished);
-        // Derby insists on creating the directory itself, so a private parent hides it until it is closed too.
-        disk.createDirectory(unfinished);
-        Path created = unfinished.resolve(directory.getFileName());
-        try (DerbyDatabase database = new DerbyDatabase(created)) {
+        try (DerbyDatabase database = new DerbyDatabase(unfinished)) {
             database.source.setCreateDatabase("create");
             database.transact(connection -> Schema.upgrade(connection, Schema.OLDEST));
         }
-        disk.closeToOthers(created, name -> true);
-        fsyncTree(created);
-        Files.move(created, directory, StandardCopyOption.ATOMIC_MOVE);
-        Files.delete(unfinished);
+        fsyncTree(unfinished);
+        Files.move(unfinished, directory, StandardCopyOption.ATOMIC_MOVE);
         force(directory.getParent());
     }
 

@@ -47,6 +47,17 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         return new TemplateCheckpointStore(directory);
     }
 
+    @Test
+    void newDatabaseHasTheUsualModeSoThatTheDataDirectorysGroupCanReadIt() throws IOException {
+        Path checkpoint = temporary.resolve("checkpoint");
+        try (CheckpointStore store = DerbyCheckpointStore.open(checkpoint)) {
+            store.replace(StateImage.EMPTY);
+        }
+
+        assertThat(Files.getPosixFilePermissions(checkpoint.resolve(DerbyCheckpointStore.DATABASE)))
+                .isEqualTo(Files.getPosixFilePermissions(Files.createDirectory(temporary.resolve("usual"))));
+    }
+
     /**
      * The save fails on a group offset. Offsets are written after topics and logs, so those changes have reached Derby
      * and must be rolled back.

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.function.Predicate;
  */
 final class FileModes {
 
+    private static final int ROOT = 0;
     private static final int SETGID = 0x400;
     private static final int PERMISSIONS = 0xfff;
     private static final int GROUP = 0b000_111_000;
@@ -27,17 +29,29 @@ final class FileModes {
 
     private FileModes() {}
 
-    /** Returns the attributes with which to create a file or directory, so that it is never open. */
+    /**
+     * Returns the attributes with which to create a file or directory, so that it is never open. Below a closed
+     * directory only the umask applies, so that a group that is given that directory can read all of it.
+     */
     static FileAttribute<?>[] forNew(Path entry, boolean isDirectory) throws IOException {
-        int parent = hasModes(entry) ? mode(entry.toAbsolutePath().getParent()) : 0;
-        if (excess(parent) == 0) {
+        if (!hasModes(entry) || !isReachable(entry.toAbsolutePath().getParent())) {
             return new FileAttribute<?>[0];
         }
+        int parent = mode(entry.toAbsolutePath().getParent());
         String owner = isDirectory ? "rwx" : "rw-";
         String group = (parent & SETGID) == 0 ? "---" : owner;
         return new FileAttribute<?>[] {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(owner + group + "---"))
         };
+    }
+
+    private static boolean isReachable(Path directory) throws IOException {
+        for (Path above = directory.toRealPath(); above != null; above = above.getParent()) {
+            if (excess(mode(above)) == 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Closes a directory, or else mq's entries in it. Returns false if other users can still read one of those. */
@@ -51,18 +65,51 @@ final class FileModes {
                 .filter(entry -> isOwn.test(entry.getFileName().toString()))
                 .toList();
         int mode = mode(directory);
-        // The node's user may depend on such a directory, which a command run by root could close to that user.
-        boolean isProvidedByRoot = (mode & WRITABLE_BY_NON_OWNERS) != 0
-                && Files.getAttribute(directory, "unix:uid").equals(0);
-        if (excess(mode) == 0 || (own.equals(relevant) && !isProvidedByRoot && tryClose(directory, 0))) {
+        if (excess(mode) == 0 || (own.equals(relevant) && !isProvided(directory, own) && tryClose(directory, 0))) {
             return true;
         }
         boolean areClosed = true;
         for (Path entry : own) {
             // Whoever may write to the directory could point a link at any file.
-            areClosed &= Files.isSymbolicLink(entry) || tryClose(entry, mode & SETGID, LinkOption.NOFOLLOW_LINKS);
+            areClosed &= !mayHaveContent(entry) || tryClose(entry, mode & SETGID, LinkOption.NOFOLLOW_LINKS);
         }
         return areClosed;
+    }
+
+    /**
+     * Returns whether the node's user may be another than the directory's owner. A command run by root or by the owner
+     * must not close such a directory to the node.
+     */
+    private static boolean isProvided(Path directory, List<Path> entries) throws IOException {
+        if ((mode(directory) & WRITABLE_BY_NON_OWNERS) == 0) {
+            return false;
+        }
+        int owner = (int) Files.getAttribute(directory, "unix:uid");
+        for (Path entry : entries) {
+            try {
+                int user = (int) Files.getAttribute(entry, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+                if (user != owner && user != ROOT) {
+                    return true;
+                }
+            } catch (NoSuchFileException e) {
+                // A running node has just deleted it.
+            }
+        }
+        return owner == ROOT;
+    }
+
+    /**
+     * Excludes empty files, which may be locks. To change a mode without following links, the JDK opens and closes the
+     * file, and that releases a {@link ProcessLock}.
+     */
+    private static boolean mayHaveContent(Path entry) throws IOException {
+        try {
+            BasicFileAttributes found =
+                    Files.readAttributes(entry, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return found.isDirectory() || (found.isRegularFile() && found.size() > 0);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
     /** Reads the mode back, because some file systems ignore the change. */

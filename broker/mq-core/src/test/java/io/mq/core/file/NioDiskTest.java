@@ -17,6 +17,7 @@ import java.nio.channels.NonWritableChannelException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Random;
@@ -141,6 +142,20 @@ class NioDiskTest extends DiskContract {
         assertThat(isFreeForAnotherProcess(lock)).isFalse();
         held.close();
         assertThat(isFreeForAnotherProcess(lock)).isTrue();
+    }
+
+    @Test
+    void closingTheEntriesOfADirectoryDoesNotReleaseItsLock() throws Exception {
+        Path lock = temporary.resolve("lock");
+        Closeable held = disk.tryLock(lock).orElseThrow();
+        Files.createFile(temporary.resolve("foreign"));
+        Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(lock, PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThat(disk.closeToOthers(temporary, "lock"::equals)).isTrue();
+
+        assertThat(isFreeForAnotherProcess(lock)).isFalse();
+        held.close();
     }
 
     @Test
