@@ -19,11 +19,11 @@ final class PreflightChecks {
      * @return the settings that the launcher needs, by key
      * @throws StartupFailedException describing the first check that failed
      */
-    static Map<String, String> run() throws StartupFailedException, IOException {
+    static Map<String, String> run(boolean hasLibraries) throws StartupFailedException, IOException {
         Map<String, String> resolved = new HashMap<>();
         try (CoreClasses core = CoreClasses.open()) {
             Consumer<String> progress = System.err::println;
-            Map<?, ?> answer = (Map<?, ?>) core.call(PREFLIGHT, "report", progress);
+            Map<?, ?> answer = (Map<?, ?>) core.call(PREFLIGHT, "report", hasLibraries, progress);
             answer.forEach((key, value) -> resolved.put((String) key, (String) value));
         }
         StartupReport.requireNoFailure();

@@ -160,7 +160,7 @@ public final class ServerCommand implements Callable<Integer> {
             UserArchives archives = UserArchives.read(deployments, commandFiles, libraries);
             // Handle signals before the checks, which may wait for DNS.
             StopSignal signal = StopSignal.install();
-            new Node(Version.mq(), PreflightChecks.run(), archives, ownOutput()).run(signal);
+            new Node(Version.mq(), PreflightChecks.run(!libraries.isEmpty()), archives, ownOutput()).run(signal);
             return 0;
         } catch (StartupFailedException e) {
             return halt(e.getMessage(), e.exitStatus());

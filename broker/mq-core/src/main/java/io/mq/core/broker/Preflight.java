@@ -40,14 +40,16 @@ public final class Preflight {
      * Runs the checks for the launcher. The signature uses only JDK types, because the launcher loads this class
      * through a separate class loader.
      *
+     * @param hasLibraries whether the operator has added jars to mq. Only the server can tell whether they contain an
+     *     identity store, so the {@link SignInGuard} is then left to the node.
      * @param progress receives lines that say what a check is waiting for
      * @return the resolved values of {@code mq.data-dir}, {@code mq.http-addr} and {@code mq.shutdown-timeout},
      *     {@code uses-s3}, {@code uses-kafka}, {@code warms-up}, the other listeners' {@code ports}, and a
      *     {@code warning} to print; empty if a check failed, in which case {@link StartupReport} has the cause
      */
-    public static Map<String, String> report(Consumer<String> progress) {
+    public static Map<String, String> report(Boolean hasLibraries, Consumer<String> progress) {
         try {
-            return run(progress);
+            return run(ProcessSource.read(), hasLibraries, progress);
         } catch (StartupException e) {
             StartupReport.calledByLauncher();
             StartupReport.failed(e);
@@ -56,8 +58,7 @@ public final class Preflight {
     }
 
     /** @throws StartupException for the first check that fails; no stored data has changed in that case */
-    private static Map<String, String> run(Consumer<String> progress) {
-        Configuration configuration = ProcessSource.read();
+    static Map<String, String> run(Configuration configuration, boolean hasLibraries, Consumer<String> progress) {
         BrokerConfig config = BrokerConfig.from(configuration);
         waitForOwnNames(configuration, progress);
         requireFree(configuration, NodeSettings.ADDR, "gRPC", "--addr");
@@ -67,7 +68,9 @@ public final class Preflight {
         configuration.get(ClusterSettings.ADDR).ifPresent(Preflight::requireClusterPortsFree);
         requireCertificates(configuration);
         Optional<String> warning = prepareDirectory(config);
-        SignInGuard.check(NioDisk.readOnly(), configuration);
+        if (!hasLibraries) {
+            SignInGuard.check(NioDisk.readOnly(), configuration);
+        }
         return Map.of(
                 "uses-s3",
                 Boolean.toString(S3Config.isSelected(configuration)),

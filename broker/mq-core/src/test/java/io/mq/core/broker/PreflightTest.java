@@ -8,13 +8,18 @@ import static org.awaitility.Awaitility.await;
 import io.mq.core.config.ClusterSettings;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.KafkaSettings;
+import io.mq.core.config.NodeSettings;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.StartupException;
+import io.mq.core.file.NioDisk;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PreflightTest {
 
@@ -28,6 +33,23 @@ class PreflightTest {
                 Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
 
         assertThat(Preflight.listenerPorts(configuration)).isEqualTo("50051,9092,7800,7801");
+    }
+
+    @Test
+    void refusesForgottenSignInUnlessALibraryMayHaveAnIdentityStore(@TempDir Path data) throws IOException {
+        Map<String, String> settings = Map.of(
+                NodeSettings.DATA_DIR.key(), data.toString(),
+                NodeSettings.ADDR.key(), HOST + ":0",
+                NodeSettings.HTTP_ADDR.key(), HOST + ":0");
+        Configuration configuration =
+                Configuration.read(settings.keySet(), key -> Optional.ofNullable(settings.get(key)));
+        assertThat(Preflight.run(configuration, false, line -> {})).isNotEmpty();
+
+        SignInGuard.mark(new NioDisk(), data);
+
+        assertThat(Preflight.run(configuration, true, line -> {})).isNotEmpty();
+        assertThatThrownBy(() -> Preflight.run(configuration, false, line -> {}))
+                .hasMessageContaining("sign-in is not configured");
     }
 
     @Test
