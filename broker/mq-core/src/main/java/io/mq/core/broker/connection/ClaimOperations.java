@@ -76,8 +76,7 @@ public final class ClaimOperations {
     /** Returns whether the claim is new. */
     private CompletableFuture<Boolean> store(Requester requester, ClaimRequest request) {
         String key = request.claim().key();
-        return caughtUpIfNewGroup(request.claim())
-                .thenCompose(ready -> resolveConflicts(requester, request))
+        return done().thenCompose(ready -> resolveConflicts(requester, request))
                 .thenCompose(free -> journal.submit(new PutClaimCommand(request.claim())))
                 .exceptionallyCompose(failure -> {
                     // A connection ends without waiting for its turn, so it may just have released the last claim.
@@ -87,14 +86,6 @@ public final class ClaimOperations {
                             ? removeLeftover(key).thenComposeAsync(removed -> store(requester, request), executor)
                             : CompletableFuture.failedFuture(failure);
                 });
-    }
-
-    /** A new subscription must not take over a log group whose offsets this node's replicas still lack. */
-    private CompletableFuture<Void> caughtUpIfNewGroup(Claim claim) {
-        boolean isNew = claim.kind().isSubscription()
-                && !Claim.isTemporaryName(claim.name())
-                && records.findAny(claim.key()).isEmpty();
-        return isNew ? shards.caughtUp().thenRunAsync(() -> {}, executor) : done();
     }
 
     /** Checks the request against what exists, and deletes a durable subscription that it replaces. */
