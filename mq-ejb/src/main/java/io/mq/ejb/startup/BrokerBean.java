@@ -177,9 +177,15 @@ public class BrokerBean {
         }
     }
 
-    /** The container always provides an IdentityStoreHandler, so only a store tells. */
+    /**
+     * Returns whether someone has added an identity store. The container always provides an IdentityStoreHandler. A stock
+     * Payara also registers the store of its OpenID Connect connector in every application, and that checks no passwords.
+     */
     private boolean hasIdentityStore() {
-        return !beans.select(IdentityStore.class).isUnsatisfied();
+        return beans.select(IdentityStore.class)
+                .handlesStream()
+                .map(store -> store.getBean().getBeanClass().getName())
+                .anyMatch(name -> !name.equals("fish.payara.security.openid.OpenIdIdentityStore"));
     }
 
     private Broker open(BrokerConfig config, Optional<ClusterConfig> cluster, BrokerMetrics metrics) {
