@@ -20,6 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jboss.shrinkwrap.api.ShrinkWrap;
+import org.jboss.shrinkwrap.api.asset.StringAsset;
+import org.jboss.shrinkwrap.api.spec.JavaArchive;
 
 /** A stock server and the settings that make its mq a node of a secured cluster. */
 record StockNode(String name, StockServer server, int grpcPort, int kafkaPort, int clusterPort) {
@@ -60,6 +63,20 @@ record StockNode(String name, StockServer server, int grpcPort, int kafkaPort, i
         return administrator;
     }
 
+    /**
+     * Returns a library whose settings override those of {@link #launch}, for a new cluster without sign-in. The server
+     * listens only on loopback, so tests pose as a trusted proxy to send a request from another address.
+     */
+    JavaArchive settingsWithoutSignIn() {
+        String settings = """
+                config_ordinal=1000
+                mq.data-dir=%s
+                mq.access.trusted-proxies=127.0.0.1
+                """.formatted(server.directory.resolve("without-sign-in"));
+        return ShrinkWrap.create(JavaArchive.class, "settings.jar")
+                .addAsManifestResource(new StringAsset(settings), "microprofile-config.properties");
+    }
+
     String grpcAddress() {
         return "127.0.0.1:" + grpcPort;
     }
@@ -97,6 +114,14 @@ record StockNode(String name, StockServer server, int grpcPort, int kafkaPort, i
         socket.setSoTimeout(60_000);
         socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
         return socket;
+    }
+
+    /** Returns the status of a GET request with exactly these headers. */
+    int status(String path, String headers) throws IOException {
+        try (Socket socket = sendRaw("GET %s%s HTTP/1.1\r\n%s\r\n\r\n".formatted(CONTEXT_ROOT, path, headers))) {
+            byte[] start = socket.getInputStream().readNBytes("HTTP/1.1 200".length());
+            return Integer.parseInt(new String(start, StandardCharsets.UTF_8).split(" ")[1]);
+        }
     }
 
     /** Returns one of {@link Neighbour}'s reports. */

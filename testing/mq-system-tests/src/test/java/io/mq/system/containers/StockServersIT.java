@@ -114,18 +114,17 @@ class StockServersIT {
 
     @Deployment(name = "micro-6", managed = false, testable = false)
     static WebArchive micro6() {
-        return war("micro-6.war");
+        return war("micro-6.war").addAsLibrary(TestEar.companyUsers());
     }
 
     @Deployment(name = "micro-7", managed = false, testable = false)
     static WebArchive micro7() {
-        return war("micro-7.war");
+        return war("micro-7.war").addAsLibrary(TestEar.companyUsers());
     }
 
     private static WebArchive war(String name) {
         String descriptor = "<payara-web-app><context-root>%s</context-root></payara-web-app>".formatted(CONTEXT_ROOT);
         return built(WebArchive.class, name, "mq.system.war")
-                .addAsLibrary(TestEar.companyUsers())
                 .addAsWebInfResource(new StringAsset(descriptor), "payara-web.xml");
     }
 
@@ -462,6 +461,35 @@ class StockServersIT {
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(
                     "%s shows what refers to mq".formatted(node.server().dumpHeap()), e);
+        }
+    }
+
+    /** Payara's own identity store must not count as a way to sign in. */
+    @Test
+    @Order(Order.DEFAULT + 5)
+    void nodeWithoutSignInServesOnlyLoopbackUnderItsOwnNames() throws IOException {
+        for (StockNode node : NODES) {
+            node.server()
+                    .deploy(
+                            node.server() instanceof PayaraServer
+                                    ? built(EnterpriseArchive.class, "open.ear", "mq.system.ear")
+                                            .addAsLibrary(node.settingsWithoutSignIn())
+                                    : war("open.war").addAsLibrary(node.settingsWithoutSignIn()));
+        }
+
+        for (StockNode node : NODES) {
+            node.server().awaitDeployment();
+            node.server()
+                    .await()
+                    .until(() -> node.getFromServer("/health/ready").statusCode() == 200);
+            for (String path : List.of("/api/v1/topics", "/api/v1/health", "/metrics", "/")) {
+                String what = node + " " + path;
+                assertThat(node.status(path, "Host: localhost")).as(what).isEqualTo(200);
+                assertThat(node.status(path, "Host: other.example")).as(what).isEqualTo(403);
+                assertThat(node.status(path, "Host: localhost\r\nX-Forwarded-For: 192.0.2.1"))
+                        .as(what)
+                        .isEqualTo(403);
+            }
         }
     }
 
