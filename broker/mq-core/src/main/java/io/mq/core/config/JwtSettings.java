@@ -18,7 +18,7 @@ public final class JwtSettings {
 
     public static final Setting<String> ISSUER = GROUP.add(
             "mq.access.jwt.issuer",
-            "URL",
+            "text",
             "",
             "https URL, or any text with mq.access.jwt.keys; empty for no single sign-on",
             "The single sign-on provider, exactly as in the iss claim of its tokens. Its endpoints and keys are found by OpenID Connect discovery.",

@@ -1,5 +1,6 @@
 package io.mq.core.config;
 
+import io.mq.core.access.Role;
 import io.mq.core.access.Subject;
 import io.mq.core.error.BrokerException;
 import java.util.HashMap;
@@ -28,7 +29,8 @@ public record RoleMapping(Map<String, Set<String>> byProviderRole) {
                             && !pair.group(1).isBlank(),
                     "has no pair PROVIDER-ROLE=MQ-ROLE at '%s'; put a name that contains ',' or '=' in double quotes"
                             .formatted(text.substring(start)));
-            roles.computeIfAbsent(name(pair.group(1)), name -> new HashSet<>()).add(mqRole(name(pair.group(2))));
+            String providerRole = name(pair.group(1));
+            roles.computeIfAbsent(providerRole, name -> new HashSet<>()).add(mqRole(providerRole, name(pair.group(2))));
         }
         roles.replaceAll((name, mapped) -> Set.copyOf(mapped));
         return new RoleMapping(Map.copyOf(roles));
@@ -41,8 +43,9 @@ public record RoleMapping(Map<String, Set<String>> byProviderRole) {
                         : written.strip());
     }
 
-    private static String mqRole(String name) {
-        java.util.Optional.<String>empty().ifPresent(meant -> {
+    /** A role that keeps the provider's name is no typing mistake, even if it resembles a built-in role. */
+    private static String mqRole(String providerRole, String name) {
+        Role.nearMiss(name).filter(meant -> !name.equals(providerRole)).ifPresent(meant -> {
             throw new IllegalArgumentException(
                     "maps to the unknown role '%s'; did you mean '%s'? Write one pair for each role"
                             .formatted(name, meant));

@@ -29,6 +29,11 @@ class RoleMappingTest {
         assertThat(RoleMapping.parse("ops=admin").rolesOf("admin")).isEmpty();
     }
 
+    @Test
+    void roleMayKeepANameThatResemblesABuiltInRole() {
+        assertThat(RoleMapping.parse("viewers=viewers").rolesOf("viewers")).containsExactly("viewers");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             admin                  | has no pair
