@@ -92,6 +92,7 @@ final class Browser implements AutoCloseable {
         String here = driver.getWindowHandle();
         String other = driver.switchTo().newWindow(WindowType.TAB).getWindowHandle();
         try {
+            screen.applyTo(driver);
             there.run();
             driver.switchTo().window(here);
             backHere.run();

@@ -227,7 +227,8 @@ class KeycloakCampaign {
                         .get();
                 sent.append("job ").append(job).append('\n');
                 for (Program worker : List.of(python, node)) {
-                    assertThat(worker.awaitOutput("job " + job + "\n")).isEqualTo(sent.toString());
+                    // Before its first job, a worker may report that a cold node was slow to accept it.
+                    assertThat(worker.awaitOutput("job " + job + "\n")).endsWith(sent.toString());
                 }
                 Thread.sleep(1000);
             }

@@ -8,10 +8,11 @@ import java.io.IOException;
 /** Checks signing in at a provider. Begins and ends on the sign-in page. */
 final class ProviderConsoleChecks {
 
-    /** A script that makes a tab send requests more often than its pages do. */
+    /** A script that makes a tab send requests more often than its pages do, but one at a time, so that none pile up. */
     static final String KEEP_ASKING = """
             return import('./console/api/client.js').then(({ api }) => {
-              setInterval(() => api.get('access/me').catch(() => {}), 200);
+              const ask = () => api.get('access/me').catch(() => {}).then(() => setTimeout(ask, 200));
+              ask();
             })""";
 
     private static final String MARKUP = "<img src=x>";
