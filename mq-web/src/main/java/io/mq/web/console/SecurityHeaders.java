@@ -76,7 +76,16 @@ public final class SecurityHeaders {
 
         @Override
         public void setHeader(String name, String value) {
-            super.setHeader(name, name.equalsIgnoreCase(HttpHeaders.WWW_AUTHENTICATE) ? "Bearer realm=\"mq\"" : value);
+            super.setHeader(name, withoutBasic(name, value));
+        }
+
+        @Override
+        public void addHeader(String name, String value) {
+            super.addHeader(name, withoutBasic(name, value));
+        }
+
+        private static String withoutBasic(String name, String value) {
+            return name.equalsIgnoreCase(HttpHeaders.WWW_AUTHENTICATE) ? "Bearer realm=\"mq\"" : value;
         }
     }
 }
