@@ -7,6 +7,7 @@ import com.nimbusds.oauth2.sdk.AuthorizationCodeGrant;
 import com.nimbusds.oauth2.sdk.AuthorizationGrant;
 import com.nimbusds.oauth2.sdk.AuthorizationRequest;
 import com.nimbusds.oauth2.sdk.ErrorObject;
+import com.nimbusds.oauth2.sdk.OAuth2Error;
 import com.nimbusds.oauth2.sdk.ParseException;
 import com.nimbusds.oauth2.sdk.RefreshTokenGrant;
 import com.nimbusds.oauth2.sdk.ResponseType;
@@ -98,17 +99,26 @@ final class CodeFlow implements SignInProvider {
     @Override
     public CompletableFuture<Tokens> redeem(String code, String codeVerifier, URI redirectUri) {
         return tokens(
-                new AuthorizationCodeGrant(new AuthorizationCode(code), redirectUri, new CodeVerifier(codeVerifier)));
+                new AuthorizationCodeGrant(new AuthorizationCode(code), redirectUri, new CodeVerifier(codeVerifier)),
+                null);
     }
 
     @Override
     public CompletableFuture<Tokens> renew(String refreshToken) {
-        return tokens(new RefreshTokenGrant(new RefreshToken(refreshToken)));
+        // Entra ID refuses a renewal that omits the scope of a resource, such as api://mq/use. Other scopes are
+        // omitted,
+        // because the provider may have granted fewer, and must then refuse them.
+        boolean namesResource = config.scopes().stream().anyMatch(scope -> scope.contains("/"));
+        return tokens(
+                new RefreshTokenGrant(new RefreshToken(refreshToken)),
+                namesResource ? Scope.parse(config.scopes()) : null);
     }
 
-    private CompletableFuture<Tokens> tokens(AuthorizationGrant grant) {
+    /** @param scope null for the scope of the grant */
+    private CompletableFuture<Tokens> tokens(AuthorizationGrant grant, Scope scope) {
         return provider()
                 .thenCompose(provider -> call(new TokenRequest.Builder(provider.getTokenEndpointURI(), clientId, grant)
+                        .scope(scope)
                         .build()
                         .toHTTPRequest()))
                 .thenApply(CodeFlow::tokensIn);
@@ -136,7 +146,10 @@ final class CodeFlow implements SignInProvider {
 
     /** Only an OAuth error ends a session. An overloaded provider, or a proxy in front of it, does not. */
     private static BrokerException refusal(int status, ErrorObject error) {
-        if (error.getCode() == null || status == 429 || status >= HTTPResponse.SC_SERVER_ERROR) {
+        if (error.getCode() == null
+                || error.equals(OAuth2Error.TEMPORARILY_UNAVAILABLE)
+                || status == 429
+                || status >= HTTPResponse.SC_SERVER_ERROR) {
             return ProviderKeys.busy("the identity provider answered with HTTP status " + status);
         }
         String text = error.getDescription() == null

@@ -241,6 +241,7 @@ class CodeFlowTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             400 | {'error': 'invalid_grant', 'error_description': 'User disabled'} | UNAUTHENTICATED | User disabled
             503 | {'error': 'temporarily_unavailable'}                             | BROKER_BUSY     | status 503
+            400 | {'error': 'temporarily_unavailable'}                             | BROKER_BUSY     | status 400
             429 | {'error': 'too_many_requests'}                                   | BROKER_BUSY     | status 429
             403 | <html>                                                           | BROKER_BUSY     | status 403
             200 | <html>                                                           | BROKER_BUSY     | no valid tokens
@@ -252,6 +253,17 @@ class CodeFlowTest {
 
         assertThat(refusal.reason()).isEqualTo(reason);
         assertThat(refusal).hasMessageContaining(text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"openid api://mq/use, true", "openid profile, false"})
+    void renewalRepeatsTheScopesOnlyIfOneNamesAResource(String scopes, boolean isRepeated) {
+        start(Map.of("mq.access.jwt.issuer", mock.issuer(), "mq.access.jwt.scopes", scopes))
+                .renew("r")
+                .join();
+
+        assertThat(URLUtils.parseParameters(mock.received("/token")).get("scope"))
+                .isEqualTo(isRepeated ? List.of(scopes) : null);
     }
 
     @Test

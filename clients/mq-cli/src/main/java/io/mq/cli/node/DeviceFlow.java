@@ -33,7 +33,6 @@ final class DeviceFlow {
     private final ProviderClient client;
     private final AuthorizationServerMetadata metadata;
     private final Provider provider;
-    private final List<String> scopes;
 
     /**
      * Reads the provider's discovery document.
@@ -69,10 +68,10 @@ final class DeviceFlow {
         }
         this.client = client;
         this.metadata = metadata;
-        this.scopes = offer.texts("scopes");
         this.provider = new Provider(
                 issuer,
                 new ClientID(offer.text("clientId")).getValue(),
+                offer.texts("scopes"),
                 ProviderClient.requirePrivate(metadata.getTokenEndpointURI()),
                 Optional.ofNullable(metadata.getRevocationEndpointURI()));
     }
@@ -90,7 +89,7 @@ final class DeviceFlow {
         ClientID clientId = new ClientID(provider.clientId());
         var request = new DeviceAuthorizationRequest.Builder(clientId)
                 .endpointURI(ProviderClient.requirePrivate(metadata.getDeviceAuthorizationEndpointURI()))
-                .scope(Scope.parse(scopes));
+                .scope(Scope.parse(provider.scopes()));
         // RFC 8628 has no PKCE, but Keycloak demands it of a client that uses it in the browser.
         CodeVerifier verifier = new CodeVerifier();
         boolean hasPkce = Objects.requireNonNullElse(metadata.getCodeChallengeMethods(), List.of())
@@ -119,7 +118,7 @@ final class DeviceFlow {
         } catch (ProviderClient.Refusal e) {
             throw e.withOutcome(
                     "there, '%s' must be a public client that may use the device authorization grant and the scopes %s"
-                            .formatted(provider.clientId(), scopes));
+                            .formatted(provider.clientId(), provider.scopes()));
         } catch (ParseException | IllegalArgumentException e) {
             throw ExitException.failed(
                     "the provider at %s sent no valid device code".formatted(request.getEndpointURI()));

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.common.contenttype.ContentType;
 import com.nimbusds.oauth2.sdk.ErrorObject;
+import com.nimbusds.oauth2.sdk.OAuth2Error;
 import com.nimbusds.oauth2.sdk.ParseException;
 import com.nimbusds.oauth2.sdk.RefreshTokenGrant;
+import com.nimbusds.oauth2.sdk.Scope;
 import com.nimbusds.oauth2.sdk.TokenRequest;
 import com.nimbusds.oauth2.sdk.TokenResponse;
 import com.nimbusds.oauth2.sdk.TokenRevocationRequest;
@@ -26,6 +28,7 @@ import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.core5.http.HttpStatus;
 
 /**
  * Sends requests to a single sign-on provider. A refusal becomes a {@link Refusal}, and a failure that may pass an
@@ -70,10 +73,15 @@ final class ProviderClient {
     }
 
     Tokens renew(Provider provider, String refreshToken) {
+        // Entra ID refuses a renewal that omits the scope of a resource, such as api://mq/use. Other scopes are
+        // omitted,
+        // because the provider may have granted fewer, and must then refuse them.
+        boolean namesResource = provider.scopes().stream().anyMatch(scope -> scope.contains("/"));
         Tokens next = tokens(new TokenRequest.Builder(
                         provider.tokenEndpoint(),
                         new ClientID(provider.clientId()),
                         new RefreshTokenGrant(new RefreshToken(refreshToken)))
+                .scope(namesResource ? Scope.parse(provider.scopes()) : null)
                 .build());
         // A provider that does not rotate refresh tokens may leave it out.
         return new Tokens(
@@ -136,7 +144,11 @@ final class ProviderClient {
             return response;
         }
         ErrorObject error = ErrorObject.parse(response);
-        if (error.getCode() == null || status < HTTPResponse.SC_BAD_REQUEST || status >= HTTPResponse.SC_SERVER_ERROR) {
+        if (error.getCode() == null
+                || error.equals(OAuth2Error.TEMPORARILY_UNAVAILABLE)
+                || status == HttpStatus.SC_TOO_MANY_REQUESTS
+                || status < HTTPResponse.SC_BAD_REQUEST
+                || status >= HTTPResponse.SC_SERVER_ERROR) {
             throw new UnavailableException("the provider at %s answered with HTTP %s".formatted(address, status));
         }
         String description = error.getDescription() == null ? "" : ": " + error.getDescription();

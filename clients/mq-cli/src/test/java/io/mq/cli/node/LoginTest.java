@@ -187,15 +187,30 @@ class LoginTest extends WithRecordingNode {
         return new Shell(null, null, null, mq.environment(), mq.home(), "", new StopRequest());
     }
 
-    @Test
-    void providerOutageMattersOnlyOnceTheTokenHasExpired() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"api://mq/use, true", "profile, false"})
+    void renewalRepeatsTheScopesOnlyIfOneNamesAResource(String scope, boolean isRepeated) throws IOException {
+        provider.scopes = List.of("openid", scope);
         login("");
-        provider.errors.addAll(List.of("503", "503"));
+        ageTokens(EXPIRED);
+
+        mq.run("print-token").ok();
+
+        assertThat(provider.posts)
+                .last()
+                .matches(post -> post.contains("refresh_token=") && post.contains("scope=openid+") == isRepeated);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"503, HTTP 503", "429, HTTP 429", "temporarily_unavailable, HTTP 400"})
+    void providerOutageMattersOnlyOnceTheTokenHasExpired(String error, String message) throws IOException {
+        login("");
+        provider.errors.addAll(List.of(error, error));
 
         ageTokens(HALF_SPENT);
         assertThat(mq.run("print-token").ok()).isEqualTo("access-1\n");
         ageTokens(EXPIRED);
-        assertThat(mq.run("print-token").failed(1)).contains("HTTP 503").doesNotContain("mq login");
+        assertThat(mq.run("print-token").failed(1)).contains(message).doesNotContain("mq login");
         assertThat(mq.run("print-token").ok()).isEqualTo("access-2\n");
     }
 

@@ -23,13 +23,15 @@ final class MockProvider implements AutoCloseable {
     /** The path and body of each POST. */
     final List<String> posts = new CopyOnWriteArrayList<>();
 
-    /** The next answers to requests for tokens or revocations: an OAuth error, or "503". */
+    /** The next answers to requests for tokens or revocations: an OAuth error, or a status such as "503". */
     final Queue<String> errors = new ConcurrentLinkedQueue<>();
 
     final String issuer;
 
     /** Modifies each successful response. */
     volatile UnaryOperator<Json> editor = response -> response;
+
+    volatile List<String> scopes = List.of("openid");
 
     private final HttpServer server;
     private int issued;
@@ -53,7 +55,7 @@ final class MockProvider implements AutoCloseable {
     }
 
     Json offer() {
-        return Json.of("issuer", issuer).with("clientId", "mq").with("scopes", List.of("openid"));
+        return Json.of("issuer", issuer).with("clientId", "mq").with("scopes", scopes);
     }
 
     private synchronized void respond(HttpExchange exchange) throws IOException {
@@ -67,7 +69,7 @@ final class MockProvider implements AutoCloseable {
             error = "invalid_grant";
         }
         Json body = error != null ? Json.of("error", error) : editor.apply(success(path));
-        exchange.sendResponseHeaders(error == null ? 200 : error.equals("503") ? 503 : 400, 0);
+        exchange.sendResponseHeaders(error == null ? 200 : error.matches("\\d+") ? Integer.parseInt(error) : 400, 0);
         exchange.getResponseBody().write(body.toString().getBytes(UTF_8));
         exchange.close();
     }
