@@ -22,6 +22,9 @@ const FAILURE = `mq.failure:${redirectUri}`;
 const RENEWAL_MILLIS_MAX = 60_000;
 const RETRY_MILLIS = 5000;
 
+/** A change of the storage reaches other tabs later than the release of a lock does. */
+const SPREAD_MILLIS = 2000;
+
 /** @type {any} */
 const ANONYMOUS = { authorization: null };
 
@@ -144,9 +147,26 @@ async function renewIfDue() {
   }
 }
 
-/** A provider may accept a refresh token only once, so tabs take turns. Pages without TLS have no locks. */
+/**
+ * A provider may accept a refresh token only once, so tabs take turns. A tab that has renewed keeps its turn until the
+ * others can see the new tokens.
+ *
+ * @returns {Promise<void>}
+ */
+const renewInTurn = () => new Promise((resolve, reject) => {
+  navigator.locks.request(SESSION, async () => {
+    const before = stored()?.refreshToken;
+    await renewIfDue();
+    resolve();
+    if (stored()?.refreshToken !== before) {
+      await new Promise(done => { setTimeout(done, SPREAD_MILLIS); });
+    }
+  }).catch(reject);
+});
+
+/** Pages without TLS have no locks. */
 function renew() {
-  renewal ??= Promise.resolve(navigator.locks?.request(SESSION, renewIfDue) ?? renewIfDue()).finally(() => {
+  renewal ??= (navigator.locks ? renewInTurn() : renewIfDue()).finally(() => {
     renewal = undefined;
   });
   return renewal;
