@@ -17,13 +17,16 @@ import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Subject;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.session.AccessAdministration;
 import io.mq.core.session.Audit;
+import io.mq.core.session.auth.Credentials;
 import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.session.auth.Identity;
 import io.mq.kafka.StubRequests.Pending;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -210,6 +213,23 @@ class LoginTest {
         handlers.next();
 
         kafka.broker().accessEntries().delete(token.key()).join();
+
+        assertThat(client.isClosedByServer()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"changed, false", "deleted, true"})
+    void newPasswordOrDeletionClosesAnOpenConnection(String user, boolean deletes) throws Exception {
+        TestUsers.addUser(kafka, user, "viewer");
+        RawClient client = connect();
+        TestUsers.plain(client, user, TestUsers.PASSWORD);
+        assertThat(userOf(client)).isEqualTo(user);
+        AccessAdministration access = kafka.sessions()
+                .signIn(new Credentials(Optional.of("Bearer mq_good"), List.of(), ""))
+                .join()
+                .access();
+
+        (deletes ? access.deleteUser(user) : access.alterUser(user, Optional.of("new"), Optional.empty())).join();
 
         assertThat(client.isClosedByServer()).isTrue();
     }

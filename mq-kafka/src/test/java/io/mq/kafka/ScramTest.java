@@ -197,6 +197,16 @@ class ScramTest {
     }
 
     @Test
+    void deletingTheUserEndsItsConnections() {
+        RawClient open = signIn("ann", PASSWORD);
+
+        access().deleteUser("ann").join();
+
+        assertThat(open.isClosedByServer()).isTrue();
+        assertRefused(start("ann").finish(PASSWORD), WRONG);
+    }
+
+    @Test
     void verifierSurvivesNewRolesButNotAPasswordSetWithoutScram() throws IOException {
         kafka.set("mq.access.scram=false").restart();
         assertThat(access().alterUser("ann", Optional.empty(), Optional.of(Set.of()))

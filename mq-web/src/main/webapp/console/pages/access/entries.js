@@ -12,14 +12,14 @@ import { Table } from '../../ui/table.js';
 /** People change these, so they seldom do. */
 const POLL_MILLIS = 10_000;
 
-/** `adding` is the dialog that adds one, and `command` does the same in a terminal. */
-export function Entries({ noun, adding, command, ...table }) {
+/** `adding` is the dialog that adds one, and `command` does the same in a terminal. `rowsOf` gets the node's answer. */
+export function Entries({ noun, adding, command, rowsOf = data => data[`${noun}s`], ...table }) {
   const name = `${noun}s`;
   const polled = usePolled(`access/${name}`, POLL_MILLIS);
   return html`
     <${Card} title=${sentence(name)} aside=${html`<${Opener} class="primary" dialog=${adding}>Add ${noun}<//>`}>
       <${Loaded} from=${polled}>${data => html`
-        <${Table} label=${sentence(name)} rows=${data[name]} ...${table}
+        <${Table} label=${sentence(name)} rows=${rowsOf(data)} ...${table}
             empty=${html`<${Empty} title="No ${name} yet" command=${command} />`} />`}
       <//>
     <//>`;

@@ -1,6 +1,7 @@
+import { useState } from 'preact/hooks';
 import { api, path } from '../../api/client.js';
 import { basic, me, signInWithPassword } from '../../api/session.js';
-import { FormDialog, openDialog, Opener } from '../../ui/dialog.js';
+import { Confirmation, FormDialog, openDialog, Opener } from '../../ui/dialog.js';
 import { Field } from '../../ui/form.js';
 import { time } from '../../ui/format.js';
 import { html } from '../../ui/html.js';
@@ -11,16 +12,33 @@ import { badges, DeleteButton, Entries } from './entries.js';
 const COLUMNS = [
   { label: 'User', cell: user => html`<strong><${Text} value=${user.name} /></strong>` },
   { label: 'Roles', cell: user => badges(user.roles) },
-  { label: 'Signs in by', look: 'minor', cell: user => (user.hasPassword ? `Password${user.hasScram ? ', SCRAM' : ''}` : 'Token or certificate') },
-  buttons(user => html`
+  { label: 'Signs in by', look: 'minor', cell: signsInBy },
+  buttons(user => (user.isLocked ? html`<${FreeButton} name=${user.name} />` : html`
     <${Opener} class="small" aria-label="Edit ${user.name}" dialog=${EditUser} with=${{ user }}>Edit<//>
     <${DeleteButton} what="user ${user.name}" target=${path`access/users/${user.name}`}>
       Their password and tokens stop working, and their open calls end. Nobody can sign in under the name until it is added again.
-    <//>`),
+    <//>`)),
 ];
 
+function signsInBy({ isLocked, hasPassword, hasScram }) {
+  if (isLocked) {
+    return 'Nothing: deleted, and the name is locked';
+  }
+  return hasPassword ? `Password${hasScram ? ', SCRAM' : ''}` : 'Token or certificate';
+}
+
+function FreeButton({ name }) {
+  const action = () => api.delete(path`access/users/${name}?forget=true`).then(() => `Freed the name ${name}`);
+  const children = 'A certificate, a provider or an identity store can then sign in under it, without the former deny rules and quota.';
+  return html`
+    <${Opener} class="small" aria-label="Free the name ${name}" dialog=${Confirmation}
+        with=${{ title: `Free the name ${name}?`, submit: 'Free', action, children }}>Free the name<//>`;
+}
+
+const rowsOf = ({ users, deleted = [] }) => [...users, ...deleted.map(name => ({ name, roles: [], isLocked: true }))];
+
 export const Users = () => html`
-  <${Entries} noun="user" columns=${COLUMNS} adding=${AddUser}
+  <${Entries} noun="user" columns=${COLUMNS} adding=${AddUser} rowsOf=${rowsOf}
       command="mq user add alice --role viewer" />`;
 
 /** Only commas separate roles, because a role's name may contain spaces. */
@@ -33,12 +51,26 @@ const Roles = ({ roles = [] }) => html`
       hint="Any of admin, operator, publisher, consumer, viewer, and those that rules name, with commas." />`;
 
 function AddUser() {
-  const add = user => api.post('access/users', { ...user, roles: rolesIn(user.roles) }).then(() => `Added ${user.name}`);
+  // The confirmation holds only for the name that the node has refused.
+  const [contested, setContested] = useState();
+  async function add({ takeOver, ...user }) {
+    try {
+      await api.post('access/users', { ...user, roles: rolesIn(user.roles), takeOver: Boolean(takeOver) && user.name === contested });
+    } catch (problem) {
+      if (problem.message.includes('--take-over')) {
+        setContested(user.name);
+      }
+      throw problem;
+    }
+    return `Added ${user.name}`;
+  }
   return html`
     <${FormDialog} title="Add a user" submit="Add" action=${add}>
       <${Field} name="name" label="Name" required />
       <${NewPassword} label="Password" hint="None for a program that comes with a token or a certificate." />
       <${Roles} />
+      ${contested && html`
+        <label key=${contested}><input type="checkbox" name="takeOver" /> Take over the other user's topics and groups</label>`}
     <//>`;
 }
 

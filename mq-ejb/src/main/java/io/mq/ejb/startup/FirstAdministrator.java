@@ -80,7 +80,7 @@ final class FirstAdministrator {
         }
     }
 
-    private static Properties read(Path file) {
+    static Properties read(Path file) {
         Properties values = new Properties();
         try {
             values.load(new StringReader(ConfigText.decode(Files.readAllBytes(file))));

@@ -231,7 +231,7 @@ class S3ObjectStoreTest {
         // The SDK renews keys five minutes before they expire.
         issueKeys("old", Duration.ofSeconds(30));
         put();
-        Files.writeString(directory.resolve("token"), "second-jwt");
+        Files.writeString(directory.resolve("token"), "\uFEFFsecond-jwt\r\n");
         issueKeys("new", Duration.ofHours(1));
 
         put();

@@ -163,7 +163,8 @@ final class CertificateAuthorities implements Closeable {
         arguments.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-startdate", START, "-validity", days));
         arguments.addAll(List.of("-storetype", "PKCS12", "-keystore", store.toString()));
         // Pass the password in a file, because process arguments are visible to all users of the machine.
-        arguments.addAll(List.of("-storepass:file", folder.resolve(PASSWORD).toString()));
+        arguments.addAll(
+                List.of("-storepass:file", store.resolveSibling(PASSWORD).toString()));
         arguments.addAll(extraArguments);
         return arguments;
     }
@@ -198,16 +199,21 @@ final class CertificateAuthorities implements Closeable {
             throws IOException {
         // keytool writes the new key to the keystore that contains the signing CA, so work on a copy of that keystore.
         Path copy = Files.copy(folder.resolve(purpose.store()), scratchDirectory.resolve(purpose.store()));
+        if (!Files.exists(copy.resolveSibling(PASSWORD))) {
+            // keytool would take a byte order mark for a part of the password.
+            PrivateFiles.write(copy.resolveSibling(PASSWORD), password());
+        }
         List<String> extraArguments = new ArrayList<>(List.of("-signer", AUTHORITY, "-ext", "ku:c=digitalSignature"));
         extensions.forEach(extension -> extraArguments.addAll(List.of("-ext", extension)));
         return keyPair(copy, SIGNED, "CN=" + name, CERTIFICATE_DAYS, extraArguments);
     }
 
+    private String password() throws IOException {
+        return Files.readString(folder.resolve(PASSWORD)).replace("\uFEFF", "").strip();
+    }
+
     private Signed read(Path store) throws IOException {
-        char[] password = Files.readString(folder.resolve(PASSWORD))
-                .replace("\uFEFF", "")
-                .strip()
-                .toCharArray();
+        char[] password = password().toCharArray();
         try (InputStream in = Files.newInputStream(store)) {
             KeyStore keys = KeyStore.getInstance("PKCS12");
             keys.load(in, password);

@@ -39,13 +39,16 @@ final class SecureReport {
         return line("CA", file + "   (for clients to trust)");
     }
 
-    SecureReport tokens(boolean areRevoked) {
+    SecureReport tokens(String user, boolean areRevoked) {
         text.append(
-                areRevoked ? "\nIf this user exists, its console sessions and API tokens end at that start.\n" : """
+                areRevoked
+                        ? "\nIf this user exists, its console sessions and API tokens end at that start.\n"
+                        : """
 
-                        If this user exists, its console sessions end at that start. Its API tokens stay valid, and the
-                        node's log lists them. If the old password was stolen, repeat this command with --revoke-tokens.
-                        """);
+                        If this user exists, its console sessions end at that start. Its API tokens stay valid: the node's
+                        log names them at that start, and 'mq access tokens' lists them. If the old password was stolen,
+                        repeat this command with --revoke-tokens, or run 'mq user revoke-tokens %s' after the start.
+                        """.formatted(user));
         return this;
     }
 

@@ -130,7 +130,7 @@ final class SecuritySetup {
             return new SecureReport("%s will have this administrator after its next start.".formatted(dataDirectory))
                     .administrator(administrator)
                     .ca(folder.ca())
-                    .tokens(revokesTokens);
+                    .tokens(administrator.name(), revokesTokens);
         }
     }
 

@@ -44,6 +44,9 @@ class CertificateAuthoritiesTest {
             first = created.signNode(HOSTS, Files.createDirectory(directory.resolve("first")));
             created.keep();
         }
+        // An editor on Windows saves the password like this.
+        Path password = folder.resolve("password");
+        Files.writeString(password, "\uFEFF" + Files.readString(password).strip() + "\r\n\r\n");
         try (CertificateAuthorities opened = CertificateAuthorities.open(folder)) {
             second = opened.signNode(HOSTS, Files.createDirectory(directory.resolve("second")));
             client = opened.signClient("orders", Files.createDirectory(directory.resolve("client")));

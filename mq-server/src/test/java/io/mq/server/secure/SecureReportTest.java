@@ -16,6 +16,12 @@ class SecureReportTest {
     }
 
     @Test
+    void reportSaysWhereTheRemainingTokensAreListed() {
+        assertThat(new SecureReport("title").tokens("root", false).text())
+                .contains("'mq access tokens'", "'mq user revoke-tokens root'");
+    }
+
+    @Test
     void reportHasOnlyPasswordAndNodeFileHasOnlyHash() {
         Administrator administrator =
                 new Administrator("admin", Administrator.newPassword(), "HASH", "SCRAM HASH", false);

@@ -91,6 +91,12 @@ public final class AccessPolicy {
         return Optional.ofNullable(tokens.get(id));
     }
 
+    /** Returns the token's owner, with the token's restrictions. */
+    public Optional<Caller> callerOf(AccessToken token) {
+        return user(token.owner())
+                .map(owner -> new Caller(owner.name(), owner.roles(), token.limits(), token.providerRoles()));
+    }
+
     public Optional<AccessToken> tokenByHash(String hash) {
         return Optional.ofNullable(tokenIdsByHash.get(hash)).map(tokens::get);
     }

@@ -1,6 +1,8 @@
 package io.mq.core.access;
 
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What remains of a deleted user. Without it, a certificate, JWT or identity store could still sign in under the name,
@@ -10,5 +12,15 @@ public record DeletedUser(String name) {
 
     public AccessEntry toEntry() {
         return AccessEntry.of(AccessEntry.Type.DELETED_USER, name, Map.of());
+    }
+
+    /**
+     * Returns the rules that lock the name instead while a node of 0.6.0, which cannot store this record, may exist. The
+     * last one tells them from the rules of an administrator, which adding the user must not delete.
+     */
+    public List<AccessRule> asRules() {
+        return Stream.concat(Role.ADMIN.permissions().stream(), Stream.of(Permission.parse("all topic:deleted-user")))
+                .map(all -> new AccessRule(false, Subject.user(name), all))
+                .toList();
     }
 }

@@ -87,22 +87,33 @@ public final class NameOwners {
         Form own = Form.of(permission);
         return matched.except(Stream.concat(Stream.of(own), forms.keySet().stream())
                 .filter(form -> form.kind == own.kind)
-                .flatMap(form -> namesOfOthers(form, own.lead + user, user))
+                .flatMap(form -> namesOfOthers(form, own.lead + user, user, matched))
                 .filter(matched::overlaps)
                 .distinct()
                 .toList());
     }
 
-    /** Returns the names that begin with {@code stem}, but that the form gives to someone other than {@code user}. */
-    private Stream<Permission> namesOfOthers(Form form, String stem, String user) {
+    /**
+     * Returns the names that begin with {@code stem}, but that the form gives to someone other than {@code user}.
+     *
+     * @param wanted begins with the stem. Only users whose names can overlap it are visited, because this runs for every
+     *     call, and a short name may be the start of thousands of others.
+     */
+    private Stream<Permission> namesOfOthers(Form form, String stem, String user, Permission wanted) {
         if (form.lead.startsWith(stem)) {
             return Stream.of(Permission.names(form.kind, form.lead, true));
         }
         if (!stem.startsWith(form.lead)) {
             return Stream.empty();
         }
-        String start = stem.substring(form.lead.length());
-        return known.subSet(start, start + Character.MAX_VALUE).stream()
+        String rest = wanted.pattern().substring(form.lead.length());
+        Stream<String> shorter = IntStream.rangeClosed(stem.length() - form.lead.length(), rest.length())
+                .mapToObj(end -> rest.substring(0, end))
+                .filter(known::contains);
+        Stream<String> longer = wanted.isPrefix()
+                ? known.subSet(rest, false, rest + Character.MAX_VALUE, false).stream()
+                : Stream.empty();
+        return Stream.concat(shorter, longer)
                 .filter(other -> !other.equals(user))
                 .flatMap(form::namesOf);
     }
@@ -139,7 +150,9 @@ public final class NameOwners {
     private boolean isLongestMatch(Form form, String user, Resource resource) {
         Predicate<Permission> matches = names -> names.matches(resource.kind(), resource.name());
         return form.namesOf(user).anyMatch(matches)
-                && namesOfOthers(form, form.lead + user, user).noneMatch(matches);
+                && namesOfOthers(
+                                form, form.lead + user, user, Permission.names(resource.kind(), resource.name(), false))
+                        .noneMatch(matches);
     }
 
     /** The dead letters of {@code shop} are in {@code shop.dlq}, which must not be the name of a user's topic. */

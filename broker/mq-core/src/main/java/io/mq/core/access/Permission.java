@@ -136,6 +136,11 @@ public record Permission(
                 Map.of("field", field));
     }
 
+    /** Returns false if a user's name has put a character into the pattern that no topic or group can have. */
+    boolean canMatch() {
+        return isName(pattern);
+    }
+
     boolean altersGroups() {
         return kind == Resource.Kind.GROUP && operations.contains(Operation.ALTER);
     }

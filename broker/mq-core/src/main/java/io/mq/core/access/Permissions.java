@@ -98,20 +98,8 @@ public final class Permissions {
     public TopicScope consumableTopics() {
         return new TopicScope(
                 consumed(allowing.stream().map(AccessRule::permission)),
-                Stream.concat(consumed(denying.stream().map(AccessRule::permission)).stream(), topicsOfOthers())
-                        .toList(),
+                consumed(denying.stream().map(AccessRule::permission)),
                 limits.isEmpty() ? TopicScope.EVERY_TOPIC.limits() : consumed(limits.stream()));
-    }
-
-    /** Returns the exceptions of the caller's rules and limits that no other rule or limit makes up for. */
-    private Stream<String> topicsOfOthers() {
-        return Stream.concat(allowing.stream().map(AccessRule::permission), limits.stream())
-                .filter(permission -> permission.kind() == Kind.TOPIC)
-                .flatMap(permission -> permission.exceptions().stream()
-                        .map(exception -> exception.pattern().isEmpty() ? permission : exception))
-                .map(Permissions::pattern)
-                .filter(pattern -> !allow(Operation.CONSUME, Kind.TOPIC, pattern))
-                .distinct();
     }
 
     /** Says why an allow rule with {@code %u} does not apply, although the name begins with the caller's. */
@@ -130,9 +118,16 @@ public final class Permissions {
     private static List<String> consumed(Stream<Permission> permissions) {
         return permissions
                 .filter(permission -> permission.kind() == Kind.TOPIC
-                        && permission.operations().contains(Operation.CONSUME))
-                .map(Permissions::pattern)
+                        && permission.operations().contains(Operation.CONSUME)
+                        && permission.canMatch())
+                .map(permission -> Stream.concat(
+                                Stream.of(pattern(permission)),
+                                permission.exceptions().stream()
+                                        .filter(Permission::canMatch)
+                                        .map(other -> TopicScope.EXCEPT + pattern(other)))
+                        .toList())
                 .distinct()
+                .flatMap(List::stream)
                 .toList();
     }
 

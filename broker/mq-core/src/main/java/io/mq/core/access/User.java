@@ -55,6 +55,10 @@ public record User(
         return AccessEntry.of(AccessEntry.Type.USER, name, fields);
     }
 
+    public static boolean setsRoles(AccessEntry change) {
+        return change.fields().containsKey(ROLES);
+    }
+
     public static User of(AccessEntry entry) {
         String roles = entry.fields().getOrDefault(ROLES, "");
         return new User(

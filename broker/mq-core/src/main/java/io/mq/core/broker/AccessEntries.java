@@ -2,10 +2,8 @@ package io.mq.core.broker;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
-import io.mq.core.access.AccessRule;
+import io.mq.core.access.DeletedUser;
 import io.mq.core.access.Resource;
-import io.mq.core.access.Role;
-import io.mq.core.access.Subject;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.access.AccessEdit;
@@ -112,7 +110,10 @@ public final class AccessEntries {
                     .thenCompose(upToDate -> deleteAll(edit.deleted()))
                     .thenApply(done -> true);
         }
-        CompletableFuture<Void> done = deleteAll(deleted).thenCompose(gone -> submitAll(puts));
+        // A locked name stays locked until its new user is stored.
+        CompletableFuture<Void> done = command.action() == Action.CREATE
+                ? submitAll(puts).thenCompose(stored -> deleteAll(deleted))
+                : deleteAll(deleted).thenCompose(gone -> submitAll(puts));
         if (command.action() == Action.PUT && key.type() == AccessEntry.Type.TOKEN) {
             done = done.thenCompose(stored -> caughtUp()).thenCompose(upToDate -> {
                 try {
@@ -137,10 +138,10 @@ public final class AccessEntries {
                     Reason.UPGRADE_UNFINISHED,
                     "a rule with %u could give this user's topics to another user; finish the upgrade with 'mq cluster upgrade' first, and deny the user everything meanwhile");
         }
-        return Role.ADMIN.permissions().stream()
-                .map(all -> new AccessRule(false, Subject.user(key.name()), all).toEntry())
-                .map(rule -> new PutAccessEntryCommand(rule, Expected.ANYTHING))
-                .toList();
+        return new DeletedUser(key.name())
+                .asRules().stream()
+                        .map(rule -> new PutAccessEntryCommand(rule.toEntry(), Expected.NOTHING))
+                        .toList();
     }
 
     private CompletableFuture<Void> submitAll(List<PutAccessEntryCommand> puts) {

@@ -86,6 +86,17 @@ class AccessPolicyTest {
     }
 
     @Test
+    void userNameIsNoSyntaxOfATopicScope() {
+        for (String name : List.of("*", "!orders")) {
+            Caller caller = new Caller(name, Set.of("consumer"), List.of(Permission.parse("consume topic:%u")));
+
+            assertThat(policy.permissionsOf(caller).consumableTopics().covers("news"))
+                    .as(name)
+                    .isFalse();
+        }
+    }
+
+    @Test
     void builtInRolesGrantExpectedPermissions() {
         assertThat(of("a", "admin").allow(Operation.ADMINISTER, Kind.CLUSTER, ""))
                 .isTrue();

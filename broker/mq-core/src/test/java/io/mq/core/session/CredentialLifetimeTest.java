@@ -230,6 +230,41 @@ class CredentialLifetimeTest extends SessionFixture {
                 .join();
 
         assertEnded(Kind.PASSWORD, Kind.SCRAM, Kind.SESSION);
+
+        for (String name : List.of("sam", "ida")) {
+            User external = new User(name, reset.passwordHash(), reset.roles(), "origin");
+            fixture.broker()
+                    .accessEntries()
+                    .edit(EditAccessEntryCommand.of(Action.REGAIN, external.toEntry()))
+                    .join();
+        }
+        assertEnded(Kind.PASSWORD, Kind.SCRAM, Kind.SESSION, Kind.JWT, Kind.STORE);
+    }
+
+    @Test
+    void signingOutAndRevokingTheTokensOfAnExternalUserEndNothingElse() throws IOException {
+        openCalls(FeatureLevels.RELEASE_0_7);
+        NewToken own = signIn(Kind.JWT)
+                .access()
+                .createToken(Optional.empty(), "console", Optional.of(Duration.ofHours(1)), List.of(), true)
+                .join();
+
+        signIn(Kind.JWT).access().deleteToken(own.token().id()).join();
+        alter("sam", Optional.empty(), true);
+        signIn(Kind.SESSION).access().deleteToken(session.token().id()).join();
+
+        assertEnded(Kind.SESSION);
+    }
+
+    @Test
+    void jwtOutlastsItsAccountAtTheProvider() throws IOException {
+        openCalls(FeatureLevels.RELEASE_0_7);
+        isDisabledAtProvider = true;
+
+        now = start.plus(Duration.ofHours(1)).minusSeconds(1);
+
+        assertThat(refusedNewCalls()).containsExactly(Kind.STORE);
+        assertThat(endedOpenCalls()).isEmpty();
     }
 
     @Test

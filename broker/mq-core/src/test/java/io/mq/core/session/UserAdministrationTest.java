@@ -6,18 +6,23 @@ import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessExplanation;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.AccessToken;
+import io.mq.core.access.Caller;
+import io.mq.core.access.FilterScope;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Quota;
 import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.Subject;
+import io.mq.core.access.TopicScope;
 import io.mq.core.access.User;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.access.Author;
 import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.EditAccessEntryCommand.Action;
 import io.mq.core.error.Reason;
+import io.mq.core.memory.MemoryAccount;
+import io.mq.core.memory.Share;
 import io.mq.core.session.AccessAdministration.UserChange;
 import io.mq.core.session.auth.Identity;
 import java.io.IOException;
@@ -100,6 +105,128 @@ class UserAdministrationTest extends SessionFixture {
         assertRefused(
                 Reason.UPGRADE_UNFINISHED,
                 () -> admin.access().deleteUser("shop-eu").join());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.RELEASE_0_6, FeatureLevels.RELEASE_0_7})
+    void nameThatWasDeletedDuringAnUpgradeCanBeAddedOrForgotten(int laterLevel) throws IOException {
+        restartAtLevel(FeatureLevels.RELEASE_0_6);
+        for (String name : List.of("kim", "sam")) {
+            addUser(name).join();
+            admin.access().deleteUser(name).join();
+        }
+        Stream.of("all topic:*", "all group:*", "all cluster").forEach(all -> deny("banned", all));
+        deny("kim", "all topic:payroll");
+        restartAtLevel(laterLevel);
+
+        addUser("kim", "consumer").join();
+        addUser("banned", "consumer").join();
+
+        assertThat(readable(external("kim"), "news", "payroll")).containsExactly("news");
+        assertThat(readable(external("banned"), "news")).isEmpty();
+        admin.access().forgetUser("sam").join();
+        assertThat(readable(external("sam", "consumer"), "news")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.RELEASE_0_6, FeatureLevels.RELEASE_0_7})
+    void accessCanBeTakenAwayAndRegainedWhenMetadataIsFull(int level) throws IOException {
+        restartAtLevel(level);
+        user("kim", "viewer");
+        MemoryAccount metadata = fixture.broker().memory().account(Share.METADATA);
+        metadata.charge(2 * metadata.limit());
+        assertRefused(Reason.LIMIT_REACHED, () -> addUser("sam").join());
+
+        admin.access()
+                .alterUser("kim", new UserChange(Optional.empty(), Optional.of(Set.of()), Set.of(), Set.of(), true))
+                .join();
+        admin.access().deleteUser("kim").join();
+        edit(EditAccessEntryCommand.of(
+                        Action.REGAIN, new User("root", Optional.of("hash"), Set.of("admin"), "origin").toEntry()))
+                .join();
+
+        assertThat(admin.access().users()).extracting(User::name).containsExactly("admin", "root");
+        assertThat(admin.access()
+                        .explain(Optional.of("kim"), Set.of("consumer"), "consume", "topic:news")
+                        .isAllowed())
+                .isFalse();
+    }
+
+    /** A lagging node lets such a call pass, because it still takes the caller for an administrator. */
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.RELEASE_0_6, FeatureLevels.RELEASE_0_7})
+    void demotedAdministratorChangesOnlyTheirOwnCredentials(int level) throws IOException {
+        restartAtLevel(level);
+        user("kim", "viewer");
+        AccessEntry kim = User.change("kim", Optional.empty(), Optional.empty(), Optional.empty());
+        AccessEntry token = AccessToken.of("mq_late", "kim", "late", now, Optional.empty(), List.of())
+                .toEntry();
+        Author byPassword = new Author(Optional.of(kim), Optional.empty());
+        Author byCertificate = new Author(Optional.empty(), Optional.of(new Caller("kim", Set.of(), List.of())));
+        Author byToken = new Author(Optional.of(new AccessEntry(token.key(), Map.of())), Optional.empty());
+        edit(EditAccessEntryCommand.of(Action.PUT, token).by(Optional.of(byPassword)))
+                .join();
+
+        for (Author author : List.of(byPassword, byCertificate, byToken)) {
+            Stream.of(
+                            EditAccessEntryCommand.alter(kim, Set.of("admin"), Set.of()),
+                            EditAccessEntryCommand.alter(
+                                    User.change(
+                                            "kim", Optional.empty(), Optional.empty(), Optional.of(Set.of("admin"))),
+                                    Set.of(),
+                                    Set.of()),
+                            EditAccessEntryCommand.of(
+                                    Action.PUT,
+                                    new AccessRule(true, Subject.user("kim"), Permission.parse("all cluster"))
+                                            .toEntry()),
+                            EditAccessEntryCommand.of(
+                                    Action.PUT,
+                                    AccessToken.of("mq_other", "admin", "other", now, Optional.empty(), List.of())
+                                            .toEntry()))
+                    .forEach(command -> assertRefused(
+                            Reason.PERMISSION_DENIED,
+                            () -> edit(command.by(Optional.of(author))).join()));
+        }
+        assertThat(edit(EditAccessEntryCommand.of(Action.DELETE, token.key()).by(Optional.of(byToken)))
+                        .join())
+                .isTrue();
+    }
+
+    @Test
+    void filterScopeCoversWhatItsAuthorMayConsumeOfAnotherUsersTopics() {
+        String[] topics = {"shop-orders", "shop-eu", "shop-eu-orders", "shop-eu-orders.dlq", "shop-eu-pay", "news"};
+        addRule(true, "team", "all topic:%u-*").join();
+        Session shop = user("shop", "team");
+        user("shop-eu", "team");
+        allow("shop", "consume topic:shop-eu-orders");
+        put(new FilterScope("g", shop.authorizer().consumableTopics(), now).toEntry());
+
+        TopicScope stored = fixture.broker()
+                .accessEntries()
+                .policy()
+                .filterScope("g")
+                .orElseThrow()
+                .topics();
+
+        assertThat(readable(shop, topics)).containsExactly("shop-orders", "shop-eu-orders");
+        assertThat(Stream.of(topics).filter(stored::covers)).containsExactly("shop-orders", "shop-eu-orders");
+        assertThat(Stream.of(topics)
+                        .filter(external("shop-us", "team").authorizer().consumableTopics()::covers))
+                .isEmpty();
+    }
+
+    @Test
+    void ownNamesLeaveOutLongerUsersInEveryFormOfRule() {
+        addRule(true, "team", "all topic:%u-eu-*").join();
+        addRule(true, "team", "all topic:%u-us-in").join();
+        addRule(true, "team", "all topic:app.%u.*").join();
+        Session shop = user("shop", "team");
+        Stream.of("shop-eu-west", "shop-us", "shop.x", "shops").forEach(name -> user(name, "team"));
+
+        assertThat(readable(shop, "shop-eu-a", "shop-eu-west-a", "shop-us-in", "app.shop.a", "app.shop.x.a"))
+                .containsExactly("shop-eu-a", "app.shop.a");
+        user("shop-eu", "team");
+        assertThat(readable(shop, "shop-eu-a")).isEmpty();
     }
 
     @Test

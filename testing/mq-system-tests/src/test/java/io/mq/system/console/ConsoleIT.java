@@ -518,6 +518,29 @@ class ConsoleIT {
     }
 
     @Test
+    void takeOverIsConfirmedAndALockedNameIsFreed() {
+        api.call("POST", "access/users", Map.of("name", "mall"));
+        api.call(
+                "POST",
+                "access/rules",
+                Map.of("effect", "allow", "user", "mall", "operations", List.of("all"), "resource", "topic:%u-*"));
+        api.call("POST", "topics", Map.of("name", "mall-eu-orders"));
+
+        browser.open("access/users").reload().press("Add user").fill("Name", "mall-eu");
+        browser.keys(ENTER).sees("would take topic 'mall-eu-orders'");
+        browser.focus("Take over the other user's topics and groups")
+                .keys(SPACE, ENTER)
+                .sees("Added mall-eu");
+
+        api.send("DELETE", "/api/v1/topics/mall-eu-orders", "");
+        api.send("DELETE", "/api/v1/access/users/mall-eu", "");
+        browser.reload().sees("the name is locked");
+        browser.press("Free the name mall-eu").confirm("Free").sees("Freed the name mall-eu");
+        api.send("DELETE", "/api/v1/access/users/mall?forget=true", "");
+        assertThat(api.get("access/users").toString()).doesNotContain("mall");
+    }
+
+    @Test
     void keyboardShortcutsNavigateAndSearch() throws IOException {
         browser.open("cluster")
                 .press("Keys")

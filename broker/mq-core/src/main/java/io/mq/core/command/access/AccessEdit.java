@@ -3,9 +3,12 @@ package io.mq.core.command.access;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.AccessRule;
+import io.mq.core.access.AccessToken;
 import io.mq.core.access.Administrators;
 import io.mq.core.access.Caller;
 import io.mq.core.access.DeletedUser;
+import io.mq.core.access.Operation;
+import io.mq.core.access.Resource;
 import io.mq.core.access.Role;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
@@ -93,6 +96,11 @@ public final class AccessEdit {
         }
         if (key.type() == AccessEntry.Type.USER && action != Action.DELETE) {
             keys.add(new AccessEntry.Key(AccessEntry.Type.DELETED_USER, key.name()));
+            List<AccessRule> lock = new DeletedUser(key.name()).asRules();
+            if (!policy.contains(key)
+                    && policy.rulesOf(Subject.user(key.name())).containsAll(lock)) {
+                lock.forEach(rule -> keys.add(rule.toEntry().key()));
+            }
         }
         if (key.type() == AccessEntry.Type.USER && (action == Action.ALTER || action == Action.REGAIN)) {
             boolean setsPassword = User.of(command.change()).passwordHash().isPresent();
@@ -106,13 +114,14 @@ public final class AccessEdit {
                     .filter(rule -> !rule.allows() && rule.isAboutAdministering() && own.contains(rule.subject()))
                     .forEach(rule -> keys.add(new AccessEntry.Key(AccessEntry.Type.RULE, rule.id())));
         }
-        return keys.stream().filter(policy::contains).toList();
+        return keys.stream().distinct().filter(policy::contains).toList();
     }
 
     /** @throws BrokerException if the command must be refused */
     public void check() {
         if (command.author().isPresent()) {
             requireSignedIn();
+            requirePermitted(command.author().get());
             requireAdministratorLeft(command.author().get().external());
         }
         // Roles that were added meanwhile may have filled the field.
@@ -125,6 +134,40 @@ public final class AccessEdit {
             throw BrokerException.of(
                     Reason.UNAUTHENTICATED, "the credentials of this call are no longer valid; sign in again");
         }
+    }
+
+    /** Keeps a demoted administrator from undoing the demotion through a lagging node, or by a call under way. */
+    private void requirePermitted(Author author) {
+        author.caller(policy)
+                .filter(caller -> !changesOwnCredentials(author, caller.name()))
+                .filter(caller -> !policy.permissionsOf(caller)
+                        .allow(Operation.ADMINISTER, Resource.Kind.CLUSTER, Resource.CLUSTER.name()))
+                .ifPresent(caller -> {
+                    throw BrokerException.of(
+                            Reason.PERMISSION_DENIED,
+                            "'%s' may no longer administer cluster; ask an administrator for permission"
+                                    .formatted(caller.name()),
+                            Map.of(
+                                    "operation",
+                                    Operation.ADMINISTER.toString(),
+                                    "resource",
+                                    Resource.CLUSTER.toString()));
+                });
+    }
+
+    private boolean changesOwnCredentials(Author author, String name) {
+        Optional<AccessEntry.Key> token =
+                author.credential().map(AccessEntry::key).filter(own -> own.type() == AccessEntry.Type.TOKEN);
+        if (token.isPresent()) {
+            return deletes() && token.get().equals(key);
+        }
+        return switch (key.type()) {
+            case USER -> action == Action.ALTER && key.name().equals(name) && !User.setsRoles(put().entry());
+            case TOKEN ->
+                (deletes() ? policy.token(key.name()) : Optional.of(AccessToken.of(command.change())))
+                        .stream().allMatch(changed -> changed.owner().equals(name));
+            default -> false;
+        };
     }
 
     /** Of the administrators who exist only at a provider or in a certificate, mq knows just the author. */

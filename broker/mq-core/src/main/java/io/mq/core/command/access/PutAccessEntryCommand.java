@@ -70,10 +70,12 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
     /**
      * Returns by how many heap bytes this command would grow the access policy, for the check against the memory limit.
      * Returns 0 for a secret and for an administrator created by {@code mq secure}, so that signing in works at the limit.
+     * Also returns 0 for the rules that replace a deleted user, which alone expect nothing: refusing them would free the name.
      */
     long heapGrowth(AccessPolicy policy) {
         AccessEntry.Type type = entry.key().type();
         if (type == AccessEntry.Type.SECRET
+                || (type == AccessEntry.Type.RULE && expected == Expected.NOTHING)
                 || (type == AccessEntry.Type.USER && !User.of(entry).origin().isEmpty())) {
             return 0;
         }

@@ -90,13 +90,7 @@ public sealed interface Identity {
 
         @Override
         public Optional<Caller> caller(AccessPolicy policy, Instant now) {
-            return policy.token(id)
-                    .filter(token -> !token.hasExpired(now))
-                    .flatMap(token -> policy.user(token.owner()).map(owner -> caller(owner, token)));
-        }
-
-        private static Caller caller(User owner, AccessToken token) {
-            return new Caller(owner.name(), owner.roles(), token.limits(), token.providerRoles());
+            return policy.token(id).filter(token -> !token.hasExpired(now)).flatMap(policy::callerOf);
         }
     }
 

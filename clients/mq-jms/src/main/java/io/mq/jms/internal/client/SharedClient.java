@@ -137,7 +137,7 @@ public final class SharedClient {
         return Threads.callDetached(builder::build);
     }
 
-    private static String readToken(Path file) {
+    static String readToken(Path file) {
         try {
             return Files.readString(file).replace("\uFEFF", "").strip();
         } catch (IOException e) {
