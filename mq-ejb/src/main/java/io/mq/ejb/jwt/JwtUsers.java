@@ -176,9 +176,9 @@ public final class JwtUsers implements ExternalUsers, Closeable {
         if (!claims.getAudience().contains(config.audience())) {
             throw refused("has an audience that does not match mq.access.jwt.audience");
         }
-        // Keycloak's ID token has the client's audience but no roles, so it would escape their deny rules.
-        if (config.keys().isEmpty() && "ID".equals(claims.getClaim("typ"))) {
-            throw refused("is an ID token; send the access token");
+        // Keycloak's ID token has the client's audience. Without the roles, it would escape their deny rules.
+        if ("ID".equals(claims.getClaim("typ")) && claim(claims.getClaims(), config.rolesClaim()) == null) {
+            throw refused("is an ID token without roles; send the access token");
         }
         Instant now = clock.instant();
         Date notBefore = claims.getNotBeforeTime();

@@ -163,7 +163,7 @@ final class ProviderKeys implements Closeable {
             return;
         }
         String problem =
-                "%s: cannot load a JWK set from %s (%s); the previously loaded keys stay in use, and the node keeps trying"
+                "%s: cannot load a JWK set from %s (%s); any keys loaded before stay in use, and the node keeps trying"
                         .formatted(setting, uri, failure.getMessage());
         if (problems.isEmpty()) {
             LOG.log(Level.WARNING, problem);

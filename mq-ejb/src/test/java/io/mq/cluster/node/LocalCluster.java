@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.mq.batch.Record;
 import io.mq.cluster.InParallel;
 import io.mq.cluster.LoopbackPorts;
+import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.publish.PublishRequest;
@@ -29,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -143,6 +145,10 @@ final class LocalCluster implements Closeable {
         ClusterConfig plain = ClusterConfigs.plain(nodeId, address, List.copyOf(addresses.values()));
         ClusterConfig config = ClusterConfigs.withSnapshotBytesPerSecond(
                 ClusterConfigs.withShards(plain, shards), snapshotBytesPerSecond);
+        if (moreSettings.containsKey("mq.access.sign-in")) {
+            config = ClusterConfigs.withSignIn(
+                    config, SignIn.valueOf(moreSettings.get("mq.access.sign-in").toUpperCase(Locale.ROOT)));
+        }
         ClusterNode clusterNode = new ClusterNode(
                 ClusterConfigs.withZone(config, moreSettings.getOrDefault("mq.cluster.zone", "")),
                 network,

@@ -1,6 +1,7 @@
 package io.mq.server.runtime;
 
 import io.mq.cli.shell.PrivateFiles;
+import io.mq.core.file.NioDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,7 +52,7 @@ public final class RuntimeDirectory implements Closeable {
     public static RuntimeDirectory open(Path dataDirectory) throws IOException, StartupFailedException {
         Path root = dataDirectory.resolve(NAME);
         try {
-            Files.createDirectories(root);
+            create(dataDirectory);
             requireDiskSpace(root);
             FileChannel lock = lock(root, dataDirectory);
             return new RuntimeDirectory(root, asciiLink(root), lock);
@@ -65,7 +66,12 @@ public final class RuntimeDirectory implements Closeable {
 
     /** Locks the data directory, so that no node can start in it until the returned lock is closed. */
     public static Closeable lock(Path dataDirectory) throws IOException, StartupFailedException {
-        return lock(Files.createDirectories(dataDirectory.resolve(NAME)), dataDirectory);
+        return lock(create(dataDirectory), dataDirectory);
+    }
+
+    private static Path create(Path dataDirectory) throws IOException {
+        new NioDisk().createPrivateDirectory(dataDirectory);
+        return Files.createDirectories(dataDirectory.resolve(NAME));
     }
 
     private static FileChannel lock(Path root, Path dataDirectory) throws IOException, StartupFailedException {

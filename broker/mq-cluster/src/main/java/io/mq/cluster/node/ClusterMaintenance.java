@@ -7,7 +7,9 @@ import io.mq.cluster.ratis.RatisConnections;
 import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.rollback.RollbackDetector;
+import io.mq.core.broker.SignInGuard;
 import io.mq.core.cluster.ClusterStatistics;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.file.FsyncLatency;
 import io.mq.core.storage.directory.DataDirectory;
@@ -74,6 +76,7 @@ final class ClusterMaintenance {
     private volatile String problem = "";
     private volatile String snapshotProblem = "";
     private volatile Optional<String> otherCluster = Optional.empty();
+    private volatile Optional<String> missingSignIn = Optional.empty();
     private volatile int presentNodes;
     private volatile boolean isKeepingUp = true;
 
@@ -226,6 +229,7 @@ final class ClusterMaintenance {
             announce(self.withCluster(current.cluster()));
         }
         reportOtherCluster(current, present);
+        reportMissingSignIn(members);
         connector.updateAddresses(members);
         List<PeerStates.Sample> others = peerStates.poll(self, members, disk);
         if (removal.isRemoved() && !RemovalDetector.isStillNeeded(self, members, others)) {
@@ -249,6 +253,32 @@ final class ClusterMaintenance {
             found.ifPresent(text -> LOG.log(Level.WARNING, text));
         }
         otherCluster = found;
+    }
+
+    /**
+     * The node keeps serving, because a running cluster is secured node by node, but does not start again like this.
+     * Nodes of 0.6.0 do not tell whether they use sign-in.
+     */
+    private void reportMissingSignIn(List<NodeInfo> members) {
+        Optional<String> found = members.stream()
+                .filter(node -> config.signIn().isEmpty()
+                        && node.usesSignIn()
+                        && node.knownLevel() >= FeatureLevels.RELEASE_0_7)
+                .map(NodeInfo::nodeId)
+                .sorted()
+                .findFirst()
+                .map(
+                        "node '%s' is secured, but sign-in is not configured on this node, so anyone can read the cluster's data here; restart it after 'mq secure --authority DIR', or with mq.access.sign-in as on the other nodes"
+                                ::formatted);
+        if (found.isPresent() && !found.equals(missingSignIn)) {
+            LOG.log(Level.WARNING, found.get());
+            try {
+                SignInGuard.mark(directory.disk(), directory.root());
+            } catch (IOException e) {
+                LOG.log(Level.WARNING, "Cannot record that the cluster uses sign-in: {0}", e);
+            }
+        }
+        missingSignIn = found;
     }
 
     private void participate(
@@ -416,7 +446,8 @@ final class ClusterMaintenance {
     List<String> shardProblems() {
         return Stream.concat(
                         shards.stream().flatMap(shard -> shard.monitor().replication().report().problem().stream()),
-                        Stream.concat(diagnosis.problem().stream(), otherCluster.stream()))
+                        Stream.of(diagnosis.problem(), otherCluster, missingSignIn)
+                                .flatMap(Optional::stream))
                 .toList();
     }
 

@@ -16,7 +16,8 @@ public record HostNames(List<String> patterns) {
 
     /** @param text patterns, separated by commas */
     static HostNames parse(String text) {
-        List<String> patterns = Arrays.stream(text.split("[,\\s]+"))
+        List<String> patterns = Arrays.stream(text.split(","))
+                .map(String::strip)
                 .filter(entry -> !entry.isEmpty())
                 .toList();
         for (String pattern : patterns) {

@@ -40,8 +40,17 @@ final class FileModes {
         int parent = mode(entry.toAbsolutePath().getParent());
         String owner = isDirectory ? "rwx" : "rw-";
         String group = (parent & SETGID) == 0 ? "---" : owner;
+        return attributes(owner + group + "---");
+    }
+
+    /** A new top directory may inherit the setgid bit, but nobody has shared it on purpose. */
+    static FileAttribute<?>[] forNewTop(Path directory) {
+        return hasModes(directory) ? attributes("rwx------") : new FileAttribute<?>[0];
+    }
+
+    private static FileAttribute<?>[] attributes(String permissions) {
         return new FileAttribute<?>[] {
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(owner + group + "---"))
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
         };
     }
 

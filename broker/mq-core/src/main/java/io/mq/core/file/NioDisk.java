@@ -139,32 +139,36 @@ public final class NioDisk implements Disk {
 
     @Override
     public void createDirectories(Path directory) throws IOException {
-        createDirectories(directory, true, true);
+        createDirectories(directory, true);
     }
 
     @Override
     public void createPrivateDirectory(Path directory) throws IOException {
-        createDirectories(directory, true, false);
+        if (!Files.isDirectory(directory)) {
+            Path parent = directory.toAbsolutePath().getParent();
+            createDirectories(parent, false);
+            createDirectory(directory, FileModes.forNewTop(directory));
+            forceDirectory(parent);
+        }
     }
 
-    private void createDirectories(Path directory, boolean isPrivate, boolean areParentsPrivate) throws IOException {
-        if (Files.isDirectory(directory)) {
-            return;
+    private void createDirectories(Path directory, boolean arePrivate) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Path parent = directory.toAbsolutePath().getParent();
+            createDirectories(parent, arePrivate);
+            createDirectory(directory, arePrivate ? FileModes.forNew(directory, true) : new FileAttribute<?>[0]);
+            forceDirectory(parent);
         }
-        Path parent = directory.toAbsolutePath().getParent();
-        createDirectories(parent, areParentsPrivate, areParentsPrivate);
-        createDirectory(directory, isPrivate);
-        forceDirectory(parent);
     }
 
     @Override
     public void createDirectory(Path directory) throws IOException {
-        createDirectory(directory, true);
+        createDirectory(directory, FileModes.forNew(directory, true));
     }
 
-    private static void createDirectory(Path directory, boolean isPrivate) throws IOException {
+    private static void createDirectory(Path directory, FileAttribute<?>[] attributes) throws IOException {
         try {
-            Files.createDirectory(directory, isPrivate ? FileModes.forNew(directory, true) : new FileAttribute<?>[0]);
+            Files.createDirectory(directory, attributes);
         } catch (IOException e) {
             if (!Files.isDirectory(directory)) {
                 throw translated(directory, e);

@@ -117,6 +117,16 @@ class FileModesTest {
         assertThat(mode(root)).isEqualTo("2750");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"2775", "2770"})
+    void newTopDirectoryIsNotSharedByAnInheritedSetgidBit(String parent) throws IOException {
+        chmod(root, parent);
+
+        disk.createPrivateDirectory(root.resolve("data"));
+
+        assertThat(mode(root.resolve("data"))).endsWith("700");
+    }
+
     @Test
     void directoryWithForeignEntriesStaysOpenAndOnlyOwnEntriesAreClosed() throws IOException {
         Path foreign = chmod(Files.createDirectory(root.resolve("foreign")), "755");

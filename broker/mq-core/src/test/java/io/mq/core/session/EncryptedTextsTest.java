@@ -213,9 +213,12 @@ class EncryptedTextsTest extends SessionFixture {
 
     @Test
     void textsStayReadableForOlderNodesUntilTheUpgradeFinishes() throws IOException {
-        fixture.set(SETTING, KEY).set("mq.upgrade-delay", "1h").restartAtLevel(FeatureLevels.RELEASE_0_6);
+        fixture.set(SETTING, KEY + ",spare " + OTHER_KEY)
+                .set("mq.upgrade-delay", "1h")
+                .restartAtLevel(FeatureLevels.RELEASE_0_6);
         openSessions();
         storeTextsOfConsumers();
+        assertRefused(Reason.UPGRADE_UNFINISHED, () -> admin.shredTopic("news").join());
         assertThat(storedSecrets()).contains("SECRET-nack", "SECRET-commit");
 
         fixture.set("mq.upgrade-delay", "0s");

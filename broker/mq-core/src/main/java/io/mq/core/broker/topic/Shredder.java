@@ -2,6 +2,7 @@ package io.mq.core.broker.topic;
 
 import io.mq.core.broker.encryption.EncryptionMaintenance;
 import io.mq.core.broker.shard.Shards;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -64,6 +65,11 @@ public final class Shredder {
         return shards.caughtUp().thenApply(done -> {
             List<Topic> doomed = requireTopicsOf(name);
             long spare = requireSpareKey();
+            if (!shards.catalog().hasLevel(FeatureLevels.RELEASE_0_7)) {
+                throw BrokerException.of(
+                        Reason.UPGRADE_UNFINISHED,
+                        "failure reasons are stored unencrypted until the upgrade has finished; wait, or run 'mq cluster upgrade'");
+            }
             doomed.forEach(this::requireNoPlainObjects);
             return result(name, spare, false);
         });
