@@ -55,6 +55,30 @@ class ContextCommandTest extends WithRecordingNode {
     }
 
     @Test
+    void selectedContextAppliesToItsOwnAddress() {
+        mq.run("context add test --server " + url + "/test").ok();
+
+        mq.with("MQ_CONTEXT", "test").run("access me --server " + url + "/prod").ok();
+        assertThat(authorizationHeaders).isEmpty();
+
+        mq.run("access me --server " + url + "/prod/").ok();
+        mq.with("MQ_SERVER", url + "/prod").run("access me").ok();
+        mq.run("context use test").ok();
+        mq.with("MQ_CONTEXT", "prod").run("access me --server " + url + "/prod").ok();
+        assertThat(authorizationHeaders).hasSize(3).containsOnly("Bearer mq_secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"access me", "access me --token-file token", "login"})
+    void contextKeepsItsCaIfItsAddressIsGiven(String command) throws IOException {
+        String address = url.replace("http:", "https:");
+        Files.writeString(file, """
+                {"current": "p", "contexts": {"p": {"server": "%s", "ca": "%s", "secret": "mq_secret"}}}""".formatted(address, mq.home().resolve("deleted-ca.pem")));
+
+        assertThat(mq.with("MQ_SERVER", address).run(command).errors()).contains("deleted-ca.pem");
+    }
+
+    @Test
     void precedenceIsOptionThenEnvironmentThenCurrentContext() {
         mq.run("context add test --server " + url + "/test").ok();
 

@@ -71,9 +71,13 @@ public record Logins(Shell shell, Function<Target, RestClient> nodes) {
             if (!e.isUnauthenticated()) {
                 throw e;
             }
+            // A token whose name belongs to a local user has passed the node's JWT settings.
+            String advice = e.problem().object("metadata").has("local_user")
+                    ? ""
+                    : "; an administrator must make the access tokens of client '%s' match the node's mq.access.jwt settings"
+                            .formatted(provider.clientId());
             throw ExitException.failed(
-                    "you signed in at the provider, but the node refuses its token: %s; an administrator must make the access tokens of client '%s' match the node's mq.access.jwt settings"
-                            .formatted(e.getMessage(), provider.clientId()));
+                    "you signed in at the provider, but the node refuses its token: " + e.getMessage() + advice);
         }
     }
 

@@ -5,6 +5,7 @@ import io.mq.cli.shell.Shell;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -60,6 +61,7 @@ public final class TargetOptions {
     public Target resolve() {
         return mergeWith(contextName()
                 .or(this::loginForAddress)
+                .or(this::defaultContextForAddress)
                 .map(name -> ContextStore.open(shell).get(name)));
     }
 
@@ -73,6 +75,7 @@ public final class TargetOptions {
         return amend(contextName()
                 .filter(store.names()::contains)
                 .or(() -> Optional.of(store.nameForLogin(givenAddress())).filter(store.names()::contains))
+                .or(this::defaultContextForAddress)
                 .map(name -> store.get(name).with(Optional.empty())));
     }
 
@@ -89,11 +92,21 @@ public final class TargetOptions {
 
     /** Finds the context of an earlier {@code mq login} to exactly the address that the command is about to use. */
     private Optional<String> loginForAddress() {
+        return contextForAddress((store, name) -> !signIn.isGiven() && store.hasLogin(name));
+    }
+
+    /** Returns MQ_CONTEXT or the current context, if it has exactly the address that the command is about to use. */
+    private Optional<String> defaultContextForAddress() {
+        return contextForAddress(
+                (store, name) -> shell.variable("MQ_CONTEXT").or(store::current).equals(Optional.of(name)));
+    }
+
+    private Optional<String> contextForAddress(BiPredicate<ContextStore, String> isWanted) {
         URI address = givenAddress();
         try {
             ContextStore store = ContextStore.open(shell);
             return store.namesFor(address)
-                    .filter(name -> !signIn.isGiven() && store.hasLogin(name))
+                    .filter(name -> isWanted.test(store, name))
                     .findFirst();
         } catch (ExitException e) {
             // A command that names its server does not depend on the file.
@@ -141,8 +154,8 @@ public final class TargetOptions {
     }
 
     /**
-     * Returns the name of the saved context to use. If {@code --server} or MQ_SERVER gives an address, a context is
-     * used only when {@code --context} names it. This keeps a saved secret from being sent to another server.
+     * Returns the name of the saved context to use. If {@code --server} or MQ_SERVER gives an address, that is only
+     * the one that {@code --context} names. This keeps a saved secret from being sent to another server.
      */
     private Optional<String> contextName() {
         if (context != null || server != null || shell.variable("MQ_SERVER").isPresent()) {

@@ -260,6 +260,22 @@ class LoginTest extends WithRecordingNode {
     }
 
     @Test
+    void nameOfALocalUserIsNotBlamedOnTheJwtSettings() {
+        refuses = header -> true;
+        var usual = responder;
+        responder = request -> status == 401
+                ? Json.of("reason", "UNAUTHENTICATED")
+                        .with("detail", "'admin' is a local user")
+                        .with("metadata", Json.of("local_user", "admin"))
+                        .toString()
+                : usual.apply(request);
+
+        assertThat(mq.run("login -s " + url).failed(1))
+                .contains("'admin' is a local user")
+                .doesNotContain("mq.access.jwt");
+    }
+
+    @Test
     void tokenThatTheNodeRefusesIsExplainedAndNotSaved() {
         refuses = header -> true;
 
