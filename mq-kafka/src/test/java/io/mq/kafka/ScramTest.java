@@ -168,6 +168,10 @@ class ScramTest {
                         "SCRAM-SHA-256: the password of 'ann' is wrong",
                         "SCRAM-SHA-256: 'old' has no SCRAM verifier; set the password at a node with mq.access.scram=true",
                         "SCRAM-SHA-256: the user does not exist in mq");
+        assertThat(kafka.audited())
+                .filteredOn(event -> event.action().equals("sign in"))
+                .extracting(Audit.Event::user)
+                .containsExactly("ann", "old", "");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.auth.CertificateUsers;
+import io.mq.core.session.auth.Claim;
 import io.mq.core.session.auth.Credentials;
 import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.session.auth.ForwardedCaller;
@@ -53,6 +54,9 @@ public final class Sessions {
 
     private static final Logger LOG = System.getLogger(Sessions.class.getName());
 
+    /** The metadata key for the local user whose name an external identity has. */
+    private static final String LOCAL_USER = "local_user";
+
     private final Broker broker;
     private final SignIn mode;
     private final CertificateUsers certificateUsers;
@@ -68,6 +72,10 @@ public final class Sessions {
     private final SignInMetrics metrics = new SignInMetrics();
     private final Audit audit;
     private final CoalescingAudit coalescingAudit;
+
+    /** Separate from {@link #coalescingAudit}, so that callers who have not signed in cannot use up its limits. */
+    private final CoalescingAudit throttledSignIns;
+
     private final CreatedTopics createdTopics;
     private final WaitingCalls waitingCalls = new WaitingCalls();
 
@@ -108,6 +116,7 @@ public final class Sessions {
         this.tokenLimit = new TokenLimit(policy, clock, broker.memory().capacities());
         this.audit = audit;
         this.coalescingAudit = new CoalescingAudit(audit, platform.nanoClock());
+        this.throttledSignIns = new CoalescingAudit(audit, platform.nanoClock());
         this.createdTopics = new CreatedTopics(broker);
         this.unrestricted =
                 new Session(this, broker, Authorizer.ALLOW_ALL, new AuditTrail(Audit.NONE, clock, ""), null);
@@ -168,7 +177,8 @@ public final class Sessions {
             throw BrokerException.of(
                     Reason.UNAUTHENTICATED,
                     "'%s' is a local user with a password and cannot be authenticated externally; sign in with the password, or under another name"
-                            .formatted(named.name()));
+                            .formatted(named.name()),
+                    Map.of(LOCAL_USER, named.name()));
         }
         return session(identity, new AuditTrail(audit, clock, address));
     }
@@ -196,6 +206,7 @@ public final class Sessions {
     /** Records the coalesced events that are still pending. Must be called before the audit log closes. */
     public void flushAudit() {
         coalescingAudit.flush();
+        throttledSignIns.flush();
     }
 
     /** Returns the usage of each active user on this node. */
@@ -231,7 +242,11 @@ public final class Sessions {
             if (failure == null) {
                 return counted.complete(signedIn);
             }
-            failed(credentials.address(), failure, Failures.cause(failure).getMessage());
+            failed(
+                    claimOf(credentials, failure),
+                    credentials.address(),
+                    failure,
+                    Failures.cause(failure).getMessage());
             return counted.completeExceptionally(Failures.cause(failure));
         });
         return counted;
@@ -243,9 +258,13 @@ public final class Sessions {
                 .thenApply(identity -> isOn() ? session(identity, address) : unrestricted)
                 .whenComplete((session, failure) -> {
                     if (Failures.hasReason(failure, Reason.UNAUTHENTICATED)) {
-                        failed(address, failure, scram.explain(attempt));
+                        failed(Claim.ofUser(attempt.user(), policy), address, failure, scram.explain(attempt));
                     } else if (failure != null) {
-                        failed(address, failure, Failures.cause(failure).getMessage());
+                        failed(
+                                Claim.ofUser(attempt.user(), policy),
+                                address,
+                                failure,
+                                Failures.cause(failure).getMessage());
                     }
                 });
     }
@@ -278,12 +297,25 @@ public final class Sessions {
         return credentials.authorization().isEmpty() && isNode.test(credentials.certificates());
     }
 
-    private void failed(String address, Throwable why, String detail) {
+    private Claim claimOf(Credentials credentials, Throwable failure) {
+        return Failures.cause(failure) instanceof BrokerException refusal
+                        && refusal.metadata().containsKey(LOCAL_USER)
+                ? Claim.ofUser(refusal.metadata().get(LOCAL_USER), policy)
+                : credentials
+                        .authorization()
+                        .map(header -> Claim.ofHeader(header, policy))
+                        .orElse(Claim.UNKNOWN);
+    }
+
+    private void failed(Claim claim, String address, Throwable why, String detail) {
         metrics.failed();
-        if (!Failures.hasReason(why, Reason.BROKER_BUSY)) {
-            // Throttled attempts are not audited, because an attacker could flood the audit log with them.
-            audit.add(new Audit.Event(clock.instant(), "", address, "sign in", "", Audit.Outcome.REFUSED, detail));
-        }
+        // Throttled attempts cost a guesser nothing, so they are counted per user and address, or they would flood the
+        // log.
+        boolean isThrottled = Failures.hasReason(why, Reason.BROKER_BUSY);
+        String object = isThrottled ? "address " + address : claim.object();
+        Audit target = isThrottled ? throttledSignIns : audit;
+        target.add(new Audit.Event(
+                clock.instant(), claim.user(), address, "sign in", object, Audit.Outcome.REFUSED, detail));
     }
 
     private CompletableFuture<Session> signInAfterBarrier(Credentials credentials) {
@@ -409,6 +441,7 @@ public final class Sessions {
         accounts.removeIdle(
                 () -> longLived.keySet().stream().map(Session::account).collect(Collectors.toSet()));
         coalescingAudit.flushIfDue();
+        throttledSignIns.flushIfDue();
         waitingCalls.endRevoked();
         longLived.forEach((session, end) -> session.authorizer().reauthorize().ifPresent(reason -> {
             if (longLived.remove(session) != null) {

@@ -274,7 +274,8 @@ class SessionsTest {
         guess("alice", 6);
         int audited = events.size();
         assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "wrong")));
-        assertThat(events).as("audit events after a throttled attempt").hasSize(audited);
+        assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "wrong")));
+        assertThat(events).as("audit events after two throttled attempts").hasSize(audited + 1);
         Credentials elsewhere = new Credentials(Optional.of(basic("alice", "secret")), List.of(), "192.0.2.2");
         assertThat(sessions.signIn(elsewhere).join().topics()).hasSize(2);
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
@@ -293,6 +294,39 @@ class SessionsTest {
     }
 
     @Test
+    void failedSignInsNameOnlyStoredUsersAndTokens() {
+        AccessToken token = AccessToken.of("mq_old", "alice", "job", START, Optional.of(START), List.of());
+        fixture.broker().accessEntries().put(token.toEntry(), Expected.NOTHING).join();
+
+        for (String header :
+                List.of(basic("alice", "x"), basic("hunter2", "x"), "Bearer mq_old", "Bearer mq_x", "Basic !")) {
+            assertRefused(Reason.UNAUTHENTICATED, () -> signIn(header));
+        }
+
+        assertThat(events)
+                .extracting(event -> event.user() + "/" + event.object())
+                .containsExactly("alice/", "/", "alice/token " + token.id(), "/", "/");
+        assertThat(events.toString()).doesNotContain("hunter2", "mq_old");
+    }
+
+    @Test
+    void throttledAttemptsAreCountedInOneEvent() {
+        guess("alice", 6);
+        events.clear();
+        for (int i = 0; i < 65; i++) {
+            assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "wrong" + guesses++)));
+        }
+
+        nanos.addAndGet(CoalescingAudit.PERIOD.toNanos());
+        sessions.endUnauthorized();
+
+        assertThat(events)
+                .extracting(event -> event.user() + "/" + event.object())
+                .containsExactly("alice/address 192.0.2.1", "alice/address 192.0.2.1");
+        assertThat(events.get(1).detail()).startsWith("64 more within a minute");
+    }
+
+    @Test
     void changesAndDenialsAreAudited() {
         Session alice = signIn(basic("alice", "secret"));
         assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));
@@ -303,7 +337,9 @@ class SessionsTest {
                 .extracting(
                         event -> "%s %s %s %s".formatted(event.user(), event.action(), event.object(), event.outcome()))
                 .containsExactly(
-                        "alice delete topic 'orders' REFUSED", " sign in  REFUSED", "alice create topic 'new' DONE");
+                        "alice delete topic 'orders' REFUSED",
+                        "alice sign in  REFUSED",
+                        "alice create topic 'new' DONE");
         assertThat(events).extracting(Audit.Event::address).containsOnly("192.0.2.1");
         assertThat(events.toString()).doesNotContain("wrong)", "secret");
     }
@@ -738,7 +774,10 @@ class SessionsTest {
         put(new User("bob", Optional.empty(), Set.of("viewer"), ""));
 
         assertThatThrownBy(() -> signIn("Bearer alice"))
-                .hasMessageContaining("'alice' is a local user with a password");
+                .hasMessageContaining("'alice' is a local user with a password")
+                .cause()
+                .hasFieldOrPropertyWithValue("metadata", Map.of("local_user", "alice"));
+        assertThat(events).extracting(Audit.Event::user).containsExactly("alice");
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("ALICE", "any")));
         Session bob = signIn("Bearer bob");
         assertThat(bob.authorizer().caller().roles()).containsExactlyInAnyOrder("viewer", "staff");
