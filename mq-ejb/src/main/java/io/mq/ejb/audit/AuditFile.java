@@ -2,6 +2,8 @@ package io.mq.ejb.audit;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFullException;
 import io.mq.core.file.NioDisk;
 import io.mq.core.session.Audit;
 import jakarta.json.Json;
@@ -9,103 +11,197 @@ import jakarta.json.JsonObjectBuilder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
-import java.nio.charset.StandardCharsets;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.logging.FileHandler;
-import java.util.logging.Formatter;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 
 /**
- * Writes audit events as JSON lines to files that are rotated by size. A dedicated thread writes, so a slow disk delays
- * no call. If its queue overflows, events are dropped and their number is recorded.
+ * Writes audit events as JSON lines. A dedicated thread writes, so a slow or full disk delays no call. Events wait in
+ * memory until they are written. If too many wait, or the node stops first, they are lost and their number is recorded.
  */
 public final class AuditFile implements Audit, Closeable {
 
     private static final Logger LOG = System.getLogger(AuditFile.class.getName());
 
-    /** The file name pattern. The newest file is {@code audit.0.jsonl}. */
-    private static final String PATTERN = "audit.%g.jsonl";
+    static final int WAITING_MAX = 10_000;
 
-    private static final int FILES = 10;
+    private static final int READS_MAX = 100;
 
-    private static final int WAITING_MAX = 10_000;
+    private static final long RETRY_SECONDS = 1;
 
     private static final long STOP_SECONDS = 2;
 
-    private final Path directory;
-    private final FileHandler file;
-    private final AtomicLong missing = new AtomicLong();
-    private final ThreadPoolExecutor writer;
+    /** A line that records one event, or the loss of several. */
+    private record Line(Supplier<String> text, long events, boolean isGap) {}
 
-    private AuditFile(Path directory, FileHandler file) {
+    private final AuditDirectory directory;
+    private final Semaphore reads = new Semaphore(READS_MAX);
+    private final ScheduledExecutorService writer = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "mq-audit");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** Null unless the last write failed. */
+    private volatile String problem;
+
+    // The remaining fields are guarded by this.
+    private final Queue<Line> waiting = new ArrayDeque<>();
+    private boolean isWriteRequested;
+    private long lost;
+
+    /** The lost events that no waiting line records yet. */
+    private long gap;
+
+    private Instant gapTime = Instant.now();
+
+    /** The events that the files neither contain nor count as missing. */
+    private long unwritten;
+
+    private AuditFile(AuditDirectory directory) {
         this.directory = directory;
-        this.file = file;
-        this.writer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
-            Thread thread = new Thread(task, "mq-audit");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.lost = directory.unwritten();
+        this.gap = lost;
+        this.unwritten = lost;
     }
 
     /** @param bytesMax the size limit for all audit files together */
     public static AuditFile open(Path directory, long bytesMax) throws IOException {
-        new NioDisk().createDirectories(directory);
-        // Escape percent signs, which are special in a FileHandler pattern.
-        String pattern = directory.toString().replace("%", "%%") + "/" + PATTERN;
-        FileHandler file = new FileHandler(pattern, Math.max(1, bytesMax / FILES), FILES, true);
-        file.setEncoding(StandardCharsets.UTF_8.name());
-        file.setFormatter(new Lines());
-        return new AuditFile(directory, file);
+        return open(new NioDisk(), directory, bytesMax);
+    }
+
+    static AuditFile open(Disk disk, Path directory, long bytesMax) throws IOException {
+        AuditFile audit = new AuditFile(new AuditDirectory(disk, directory, bytesMax));
+        var unused = audit.writer.scheduleWithFixedDelay(audit::write, 0, RETRY_SECONDS, TimeUnit.SECONDS);
+        return audit;
     }
 
     @Override
-    public void add(Event event) {
-        try {
-            writer.execute(() -> write(event));
-        } catch (RejectedExecutionException e) {
-            missing.incrementAndGet();
+    public synchronized void add(Event event) {
+        unwritten++;
+        if (waiting.size() < WAITING_MAX) {
+            endGap();
+            waiting.add(new Line(() -> line(event), 1, false));
+        } else {
+            lost++;
+            gap++;
+            gapTime = event.time();
+        }
+        requestWrite();
+    }
+
+    private synchronized void endGap() {
+        if (gap > 0) {
+            JsonObjectBuilder line =
+                    Json.createObjectBuilder().add("time", gapTime.toString()).add("missing", gap);
+            waiting.add(new Line(line.build()::toString, gap, true));
+            gap = 0;
+        }
+    }
+
+    private synchronized void requestWrite() {
+        if (!isWriteRequested && !writer.isShutdown()) {
+            isWriteRequested = true;
+            writer.execute(this::write);
         }
     }
 
     /** Reads on the writer thread, so that all earlier events are included and no file is rotated during the read. */
     @Override
     public CompletableFuture<List<Event>> last(int eventsMax) {
-        List<Path> files = IntStream.range(0, FILES)
-                .mapToObj(age -> directory.resolve(PATTERN.replace("%g", Integer.toString(age))))
-                .toList();
         try {
-            return CompletableFuture.supplyAsync(() -> AuditTail.read(files, eventsMax), writer);
+            if (reads.tryAcquire()) {
+                return CompletableFuture.supplyAsync(() -> read(eventsMax), writer);
+            }
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(BrokerException.of(
-                    Reason.BROKER_BUSY, "too many events are waiting to be written to the audit log; retry"));
+            return CompletableFuture.failedFuture(BrokerException.shuttingDown("read its audit log after the restart"));
+        }
+        return CompletableFuture.failedFuture(
+                BrokerException.of(Reason.BROKER_BUSY, "too many calls are waiting to read the audit log; retry"));
+    }
+
+    private List<Event> read(int eventsMax) {
+        reads.release();
+        write();
+        return AuditTail.read(directory.files(), eventsMax);
+    }
+
+    /** Returns a problem for the health report while events cannot be written. */
+    public List<String> problems() {
+        String current = problem;
+        return current == null ? List.of() : List.of(current);
+    }
+
+    /** Returns the number of events lost since the start, including those that still waited at the last stop. */
+    public synchronized long lost() {
+        return lost;
+    }
+
+    /** Writes only the lines that wait now, so that a steady flow of events does not hold up reads. */
+    private void write() {
+        try {
+            for (int lines = startWrite(); lines > 0; lines--) {
+                writeFirst();
+            }
+            if (problem != null) {
+                LOG.log(Level.INFO, "The audit log is being written again");
+                problem = null;
+            }
+        } catch (IOException | RuntimeException e) {
+            String text =
+                    "the audit log cannot be written: %s; free space or repair the disk before a restart, because up to %d events wait in memory and further ones are lost"
+                            .formatted(e instanceof DiskFullException ? "the disk is full" : e, WAITING_MAX);
+            if (problem == null) {
+                LOG.log(Level.WARNING, text);
+            }
+            problem = text;
+        }
+        try {
+            directory.setUnwritten(problem == null ? 0 : unwritten());
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "Cannot store the number of unwritten audit events", e);
         }
     }
 
-    private void write(Event event) {
-        long lost = missing.getAndSet(0);
-        if (lost > 0) {
-            LOG.log(
-                    Logger.Level.WARNING,
-                    "{0} events are missing from the audit log: they arrived faster than they could be written",
-                    lost);
-            file.publish(new LogRecord(
-                    Level.INFO,
-                    Json.createObjectBuilder()
-                            .add("time", event.time().toString())
-                            .add("missing", lost)
-                            .build()
-                            .toString()));
+    /** Returns the number of lines to write, including one for the current gap. */
+    private synchronized int startWrite() {
+        isWriteRequested = false;
+        return waiting.size() + (gap > 0 ? 1 : 0);
+    }
+
+    private void writeFirst() throws IOException {
+        Line line;
+        synchronized (this) {
+            if (waiting.isEmpty()) {
+                endGap();
+            }
+            line = waiting.element();
         }
-        file.publish(new LogRecord(Level.INFO, line(event)));
+        directory.append(line.text().get());
+        synchronized (this) {
+            waiting.remove();
+            unwritten -= line.events();
+        }
+        if (line.isGap()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} events are missing from the audit log, because the disk was full, failing or too slow",
+                    line.events());
+        }
+    }
+
+    private synchronized long unwritten() {
+        return unwritten;
     }
 
     static String line(Event event) {
@@ -126,25 +222,19 @@ public final class AuditFile implements Audit, Closeable {
         }
     }
 
-    /** Writes the queued events and closes the file. */
+    /** Writes the waiting events, if the disk takes them. */
     @Override
     public void close() {
-        writer.shutdown();
+        synchronized (this) {
+            requestWrite();
+            writer.shutdown();
+        }
         try {
-            if (!writer.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-                LOG.log(Logger.Level.WARNING, "The last audit events were not written because the disk is too slow");
+            if (!writer.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS) || problem != null) {
+                LOG.log(Level.WARNING, "The last {0} audit events were not written before the stop", unwritten());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-        file.close();
-    }
-
-    private static final class Lines extends Formatter {
-
-        @Override
-        public String format(LogRecord event) {
-            return event.getMessage() + "\n";
         }
     }
 }

@@ -78,7 +78,7 @@ final class AuditTail {
             JsonObject json = reader.readObject();
             Instant time = Instant.parse(json.getString("time", ""));
             if (json.containsKey("missing")) {
-                return gap(time, json.get("missing") + " events came faster than they were written");
+                return gap(time, json.get("missing") + " events are missing: the disk was full, failing or too slow");
             }
             return new Event(
                     time,

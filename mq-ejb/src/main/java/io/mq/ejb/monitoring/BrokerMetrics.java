@@ -167,6 +167,10 @@ public final class BrokerMetrics implements BrokerListener {
         perUser("mq_user_consumed_bytes", "Bytes that a user has read from this node.", sessions, Account::consumed);
     }
 
+    public void addLostAuditEvents(LongSupplier lost) {
+        counter("mq_audit_lost_events", "Audit events that were lost before they could be written.", lost);
+    }
+
     private void perUser(String name, String help, Sessions sessions, Function<Account, Usage> usage) {
         CounterWithCallback.builder()
                 .name(name)

@@ -118,6 +118,8 @@ public final class BrokerServices implements AutoCloseable {
         Path directory = broker.status().dataDirectory().resolve("audit");
         try {
             audit = AuditFile.open(directory, bytesMax);
+            broker.status().addProblemSource(audit::problems);
+            metrics.addLostAuditEvents(audit::lost);
             return audit;
         } catch (IOException e) {
             throw new StartupException(

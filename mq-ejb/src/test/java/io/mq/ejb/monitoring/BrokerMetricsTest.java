@@ -77,6 +77,7 @@ class BrokerMetricsTest {
         broker = Broker.open(
                 BrokerConfig.from(configuration), BrokerPlatform.real(metrics), TemplateCheckpointStore::new);
         metrics.addStatusOf(broker);
+        metrics.addLostAuditEvents(() -> 0);
         metrics.addSignInsOf(new Sessions(
                 broker,
                 SessionConfig.from(configuration),
