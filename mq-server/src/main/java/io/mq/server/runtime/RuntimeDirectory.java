@@ -1,7 +1,6 @@
 package io.mq.server.runtime;
 
 import io.mq.cli.shell.PrivateFiles;
-import io.mq.core.file.NioDisk;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -70,7 +69,7 @@ public final class RuntimeDirectory implements Closeable {
     }
 
     private static Path create(Path dataDirectory) throws IOException {
-        new NioDisk().createPrivateDirectory(dataDirectory);
+        PrivateFiles.createFolderIfMissing(dataDirectory);
         return Files.createDirectories(dataDirectory.resolve(NAME));
     }
 

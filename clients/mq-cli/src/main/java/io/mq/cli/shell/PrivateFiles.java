@@ -30,6 +30,14 @@ public final class PrivateFiles {
         return Files.createDirectory(folder, mode("rwx------"));
     }
 
+    /** Creates a directory unless it exists. Its new parents are not closed to other users. */
+    public static void createFolderIfMissing(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            Files.createDirectories(folder.toAbsolutePath().getParent());
+            Files.createDirectories(folder, mode("rwx------"));
+        }
+    }
+
     /** Creates or replaces a file atomically, so a concurrent reader sees either the old or the new content. */
     public static void write(Path file, String text) throws IOException {
         replace(file, text, "rw-------");
