@@ -167,9 +167,13 @@ class VoterCoordinatorTest {
     @Test
     void nodeOfOlderVersionHasNoZone() throws IOException {
         byte[] bytes = inZones("a").get(0).encoded();
-        int laterBytes = Short.BYTES + 2 * Integer.BYTES;
+        int laterBytes = Short.BYTES + 2 * Integer.BYTES + Byte.BYTES;
         byte[] older = Arrays.copyOf(bytes, bytes.length - laterBytes - Short.BYTES - "a".length());
-        assertThat(NodeInfo.decode(older)).isEqualTo(inZones("").get(0));
+        // An older node with certificates counts as secured.
+        assertThat(NodeInfo.decode(older))
+                .usingRecursiveComparison()
+                .ignoringFields("usesSignIn")
+                .isEqualTo(inZones("").get(0));
     }
 
     @Test

@@ -27,7 +27,8 @@ class ParsersTest {
     void settingsTakeKeywordsAndUnitsInAnyLetterCase() {
         // Leaves out paths, names and the unit m, whose case matters.
         List<Setting<?>> keywords = Settings.all().stream()
-                .filter(setting -> !setting.isPath() && !setting.key().matches(".*(claim|region|name|addr|root)"))
+                .filter(setting ->
+                        !setting.isPath() && !setting.key().matches(".*(claim|region|name|addr|root|client-id|scopes)"))
                 .toList();
 
         assertThat(keywords)
