@@ -2168,6 +2168,11 @@ paths:
           description: "Free the name, also of a user who is already deleted. A certificate or JWT can then sign in under it again"
           schema: { type: boolean, default: false }
       responses:
+        '200':
+          description: The user was deleted, and had created tokens for others
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/RemainingTokens' }
         '204':
           description: The user was deleted
         '400': { $ref: '#/components/responses/Invalid' }
@@ -2350,7 +2355,11 @@ paths:
       tags: [access]
       summary: Revoke a token
       parameters:
-        - { name: id, in: path, required: true, schema: { type: string }, description: "The id, as returned by the list operation" }
+        - name: id
+          in: path
+          required: true
+          description: "The id, which is the first 16 hex digits of the secret's SHA-256 hash. The secret works too, but a proxy may log it"
+          schema: { type: string }
       responses:
         '204':
           description: The token was revoked
@@ -2372,7 +2381,7 @@ paths:
         - { name: resource, in: query, required: true, schema: { type: string }, description: "Such as topic:orders, group:billing or cluster" }
         - name: providerRoles
           in: query
-          description: "The user's roles from an identity provider, after mapping, separated by commas. mq knows them only for the caller"
+          description: "The user's roles as the identity provider names them, separated by commas. Put a name with a comma in double quotes"
           schema: { type: string }
       responses:
         '200':

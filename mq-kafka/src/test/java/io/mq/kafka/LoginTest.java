@@ -97,6 +97,13 @@ class LoginTest {
         assertThat(userOf(client)).isEqualTo(user);
     }
 
+    @Test
+    void invalidUserNameIsExplainedWithoutNamingAHeader() throws Exception {
+        assertThat(TestUsers.sasl(connect(), "PLAIN", "\0a,b=c\0right").errorMessage())
+                .contains("the user name is not a valid name")
+                .doesNotContain("header");
+    }
+
     @ParameterizedTest
     @CsvSource({"a.signed.jwt, carol", "mq_good, admin"})
     void oauthBearerCarriesAJwtOrAToken(String token, String user) throws Exception {

@@ -54,7 +54,7 @@ export function Why() {
       <${Form} submit="Check" action=${check} onInput=${() => setAnswer()}>
         ${mayOnCluster('administer') && html`
           <${Field} name="user" label="User" initial=${me.name} required />
-          <${Field} name="providerRoles" label="Provider roles" hint="Those of another user from single sign-on, with commas." />`}
+          <${Field} name="providerRoles" label="Provider roles" hint="Another user's roles as the provider names them, with commas." />`}
         <${Field} name="operation" label="Operation" required hint=${OPERATIONS} />
         <${Field} name="resource" label="Resource" required hint="Such as topic:orders, group:billing or cluster." />
         ${answer && html`

@@ -22,6 +22,7 @@ const COLUMNS = [
   { label: 'Owner', cell: token => html`<${Text} value=${token.owner} />` },
   { label: 'Good for', look: 'minor prose', cell: token => token.limits.join('; ') || 'All that its owner may do' },
   { label: 'Created', look: 'minor', cell: token => time(token.createdAt) },
+  { label: 'Created by', look: 'minor', cell: token => html`<${Text} value=${token.createdBy ?? 'Unknown'} />` },
   { label: 'Expires', look: 'minor', cell: end },
   buttons(token => html`
     <${DeleteButton} what="token ${token.label} of ${token.owner}" target=${path`access/tokens/${token.id}`}>
@@ -43,7 +44,7 @@ function AddToken() {
     <${FormDialog} title="Add a token" submit="Add" action=${add}>
       <div class="fields">
         <${Field} name="label" label="Label" required />
-        <${Field} name="expiresIn" label="Expires in" initial="90d" hint="Empty for never." />
+        <${Field} name="expiresIn" label="Expires in" initial="30d" hint="Empty for never, or for 30d if single sign-on limits you to that." />
       </div>
       <${Field} name="limits" label="Good for" rows="2"
           hint="One to a line, such as: publish topic:orders. Empty for all that its owner may do." />

@@ -17,6 +17,7 @@ const COLUMNS = [
     <${Opener} class="small" aria-label="Edit ${user.name}" dialog=${EditUser} with=${{ user }}>Edit<//>
     <${DeleteButton} what="user ${user.name}" target=${path`access/users/${user.name}`}>
       Their password and tokens stop working, and their open calls end. Nobody can sign in under the name until it is added again.
+      Tokens that they created for others stay valid, and the list of tokens names their creator.
     <//>`)),
 ];
 
@@ -90,7 +91,7 @@ function RemainingTokens({ name, tokens, options }) {
   return html`
     <${FormDialog} title="Revoke the tokens of ${name}?" submit="Revoke tokens" dismiss="Keep them" tone="danger" action=${revoke}>
       <p>These tokens stay valid. If the old password was stolen, revoke them.</p>
-      <ul>${tokens.map(token => html`<li><${Text} value=${token.label} />, created ${time(token.createdAt)}</li>`)}</ul>
+      <ul>${tokens.map(token => html`<li><${Text} value=${`${token.label} of ${token.owner}`} />, created ${time(token.createdAt)}</li>`)}</ul>
     <//>`;
 }
 

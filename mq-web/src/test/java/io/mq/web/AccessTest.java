@@ -167,6 +167,25 @@ class AccessTest {
                 .contains("\"allowed\":true");
     }
 
+    @Test
+    void deletionListsTheTokensThatTheUserCreatedForOthers() throws Exception {
+        put("leaver");
+        put("application");
+        AccessToken token = AccessToken.of("mq_left", "application", "left", Instant.EPOCH, Optional.empty(), List.of())
+                .withCreator(Optional.of("leaver"));
+        server.broker().accessEntries().put(token.toEntry(), Expected.NOTHING).join();
+
+        assertThat(administer("DELETE", "users/leaver", "")).contains(token.id(), "\"createdBy\":\"leaver\"");
+    }
+
+    @Test
+    void quotedProviderRoleMayContainAComma() throws Exception {
+        String why = "why?user=guest&operation=publish&resource=topic:a&providerRoles=";
+
+        assertThat(administer("GET", why + "%22x,publisher%22", "")).contains("\"allowed\":false");
+        assertThat(administer("GET", why + "%22x,y%22,publisher", "")).contains("\"allowed\":true");
+    }
+
     private static String administer(String method, String path, String json) throws Exception {
         URI uri = URI.create("http://127.0.0.1:%d/api/v1/access/%s"
                 .formatted(server.address().getPort(), path));

@@ -51,6 +51,7 @@ class AccessCommandTest extends WithRecordingNode {
     @CsvSource(delimiter = '|', textBlock = """
             user revoke-tokens al                              | /users/al {"revokeTokens":true}
             user delete al --forget                            | /users/al?forget=true
+            access delete-token mq_leaked                      | /tokens/d0b386c10ec2469d
             user add al --without-password --take-over         | "takeOver":true
             access allow role:viewers describe a --custom-role | "customRole":true
             access why al publish a --provider-role b,c        | providerRoles=b%2Cc

@@ -141,6 +141,11 @@ public final class JwtUsers implements ExternalUsers, Closeable {
         }
     }
 
+    @Override
+    public Set<String> rolesOf(String providerRole) {
+        return config.roles().rolesOf(providerRole);
+    }
+
     /** Parses a token, and rejects it if it is unsigned ({@code "alg": "none"}). */
     private static SignedJWT parse(String token) {
         try {
@@ -193,9 +198,8 @@ public final class JwtUsers implements ExternalUsers, Closeable {
             throw refused("has expired; sign in again for a new one");
         }
         List<String> providerRoles = providerRoles(claims);
-        Set<String> granted = providerRoles.stream()
-                .flatMap(role -> config.roles().rolesOf(role).stream())
-                .collect(Collectors.toSet());
+        Set<String> granted =
+                providerRoles.stream().flatMap(role -> rolesOf(role).stream()).collect(Collectors.toSet());
         return Identity.ofName(user(claims), granted, validRoleNames(providerRoles), end);
     }
 

@@ -170,7 +170,7 @@ final class FirstAdministrator {
 
     private void report(List<AccessRule> deletedRules) {
         deletedRules.forEach(rule -> LOG.log(Level.WARNING, "Deleted the rule ''{0}'' to regain access", rule));
-        List<String> tokens = broker.accessEntries().policy().tokensOf(user.name()).stream()
+        List<String> tokens = broker.accessEntries().policy().tokensKnownTo(user.name()).stream()
                 .filter(token -> !token.isSession() && !revokesTokens)
                 .map(token -> "%s (%s)".formatted(token.id(), token.label()))
                 .toList();

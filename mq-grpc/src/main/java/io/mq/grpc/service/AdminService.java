@@ -201,7 +201,10 @@ public final class AdminService extends AdminServiceImplBase {
                 () -> request.getForget()
                         ? auth.currentSession().access().forgetUser(request.getName())
                         : auth.currentSession().access().deleteUser(request.getName()),
-                done -> DeleteUserResponse.getDefaultInstance());
+                tokens -> DeleteUserResponse.newBuilder()
+                        .addAllTokens(
+                                tokens.stream().map(AccessMessages::toProto).toList())
+                        .build());
     }
 
     @Override

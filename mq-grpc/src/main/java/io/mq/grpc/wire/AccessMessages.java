@@ -62,6 +62,7 @@ public final class AccessMessages {
     public static User toProto(AlteredUser altered) {
         User.Builder message = toProto(altered.user()).toBuilder();
         altered.tokens().orElse(List.of()).forEach(token -> message.addTokens(toProto(token)));
+        altered.schedules().ifPresent(message::addAllSchedules);
         return message.build();
     }
 
@@ -125,6 +126,7 @@ public final class AccessMessages {
                 .setId(token.id())
                 .setOwner(token.owner())
                 .setLabel(token.label())
+                .setCreatedBy(token.creator().orElse(""))
                 .setSession(token.isSession())
                 .setCreatedAt(Times.toProto(token.createdAt()));
         token.end().ifPresent(end -> message.setExpiresAt(Times.toProto(end)));

@@ -70,7 +70,8 @@ public final class SecureCommand implements Callable<Integer> {
 
     @Option(
             names = "--revoke-tokens",
-            description = "With --new-administrator, also revoke the API tokens of an existing user of that name.")
+            description =
+                    "With --new-administrator, also revoke the API tokens that an existing user of that name owns or has created for others.")
     private boolean revokesTokens;
 
     @Option(names = "--json", description = "Print the result as one JSON object.")

@@ -1,6 +1,7 @@
 package io.mq.web.problem;
 
 import io.mq.core.error.BrokerException;
+import io.mq.core.error.TokenText;
 import io.mq.core.plan.Plan;
 import io.mq.web.request.Field;
 import jakarta.json.bind.Jsonb;
@@ -63,7 +64,7 @@ public record Problem(
 
     /** Describes an HTTP-level error, such as an unknown path or an unsupported method or media type. */
     public static Problem ofHttp(int status, String method, String path) {
-        String place = Field.quoted(path);
+        String place = Field.quoted(TokenText.hidden(path));
         return ofHttp(
                 status,
                 switch (status) {

@@ -142,7 +142,9 @@ public final class AccessJson {
     /** A request to change a user. Omitted fields stay unchanged. */
     @Schema(additionalProperties = Schema.False.class)
     public record AlterUser(
-            @Schema(format = "password", description = "Also ends the user's console sessions")
+            @Schema(
+                    format = "password",
+                    description = "Also ends the user's console sessions. A first password needs administer")
             String password,
 
             @Schema(description = "Replaces all roles") List<String> roles,
@@ -153,7 +155,9 @@ public final class AccessJson {
             @Schema(nullable = true, description = "Removes roles, and keeps the others")
             List<String> removeRoles,
 
-            @Schema(description = "Deletes all API tokens of the user")
+            @Schema(
+                    description =
+                            "Deletes all API tokens of the user. An administrator also deletes those that the user created for others")
             Boolean revokeTokens) {
 
         public UserChange read() {
@@ -178,11 +182,16 @@ public final class AccessJson {
             @Schema(description = "Whether the password also works with SCRAM, for Kafka clients.")
             boolean hasScram,
 
-            @Schema(description = "Only after a password change: the user's API tokens, which stay valid")
-            List<TokenDetails> tokens) {
+            @Schema(
+                    description =
+                            "Only after a password change: the API tokens that stay valid, and that revokeTokens would delete")
+            List<TokenDetails> tokens,
+
+            @Schema(description = "Only after a password change: the user's repeating schedules, as topic/name")
+            List<String> schedules) {
 
         public static UserDetails of(User user) {
-            return of(new AlteredUser(user, Optional.empty()));
+            return of(new AlteredUser(user, Optional.empty(), Optional.empty()));
         }
 
         public static UserDetails of(AlteredUser altered) {
@@ -194,7 +203,8 @@ public final class AccessJson {
                     user.scram().isPresent(),
                     altered.tokens()
                             .map(tokens -> tokens.stream().map(TokenDetails::of).toList())
-                            .orElse(null));
+                            .orElse(null),
+                    altered.schedules().orElse(null));
         }
     }
 
@@ -413,7 +423,11 @@ public final class AccessJson {
             @Required String label,
             @Schema(description = "Defaults to the caller") String owner,
 
-            @Schema(implementation = String.class, example = "90d", description = "By default the token never expires")
+            @Schema(
+                    implementation = String.class,
+                    example = "90d",
+                    description =
+                            "By default the token never expires. For a caller with a JWT who is no administrator, the default and maximum is 30d. A token of the same owner as the calling API token expires with that one at the latest")
             Duration expiresIn,
 
             @Schema(
@@ -443,7 +457,10 @@ public final class AccessJson {
             List<String> limits,
 
             @Schema(description = "Whether this is a console session, which ends when its owner's password changes")
-            boolean session) {
+            boolean session,
+
+            @Schema(description = "Absent if the creator was anonymous, or the upgrade to 0.7.0 had not finished")
+            String createdBy) {
 
         public static TokenDetails of(AccessToken token) {
             return new TokenDetails(
@@ -453,12 +470,18 @@ public final class AccessJson {
                     token.createdAt().toString(),
                     token.end().map(Instant::toString).orElse(null),
                     token.limits().stream().map(Permission::toString).toList(),
-                    token.isSession());
+                    token.isSession(),
+                    token.creator().orElse(null));
         }
     }
 
     @Schema(requiredProperties = "tokens")
     public record TokenList(List<TokenDetails> tokens) {}
+
+    @Schema(requiredProperties = "tokens")
+    public record RemainingTokens(
+            @Schema(description = "The tokens that the deleted user created for others, which stay valid")
+            List<TokenDetails> tokens) {}
 
     @Schema(requiredProperties = {"secret", "token"})
     public record CreatedToken(

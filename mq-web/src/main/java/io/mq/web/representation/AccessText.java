@@ -7,6 +7,7 @@ import io.mq.web.representation.AccessJson.Explanation;
 import io.mq.web.representation.AccessJson.Me;
 import io.mq.web.representation.AccessJson.QuotaJson;
 import io.mq.web.representation.AccessJson.QuotaList;
+import io.mq.web.representation.AccessJson.RemainingTokens;
 import io.mq.web.representation.AccessJson.RuleDetails;
 import io.mq.web.representation.AccessJson.RuleList;
 import io.mq.web.representation.AccessJson.TokenDetails;
@@ -70,7 +71,9 @@ public class AccessText implements MessageBodyWriter<Record> {
                     + line("Deleted, and locked out", list.deleted());
         }
         if (content instanceof UserDetails user) {
-            return text(new UserList(List.of(user), List.of())) + remainingTokens(user);
+            return text(new UserList(List.of(user), List.of()))
+                    + remainingTokens(user)
+                    + line("Repeating schedules that the user still owns", user.schedules());
         }
         if (content instanceof RuleList list) {
             return table(List.of("id", "rule"), list.rules(), rule -> List.of(rule.id(), rule.rule()));
@@ -79,7 +82,14 @@ public class AccessText implements MessageBodyWriter<Record> {
             return text(new RuleList(List.of(rule)));
         }
         if (content instanceof TokenList list) {
-            return table(List.of("id", "owner", "label", "expires", "good for"), list.tokens(), AccessText::row);
+            return table(
+                    List.of("id", "owner", "label", "expires", "good for", "created by"),
+                    list.tokens(),
+                    AccessText::row);
+        }
+        if (content instanceof RemainingTokens remaining) {
+            return "The user created these tokens for others. They stay valid until you run 'mq access delete-token ID'.\n"
+                    + text(new TokenList(remaining.tokens()));
         }
         if (content instanceof QuotaList list) {
             return table(
@@ -107,8 +117,7 @@ public class AccessText implements MessageBodyWriter<Record> {
             return "%s\n%n%s".formatted(created.secret(), text(new TokenList(List.of(created.token()))));
         }
         Explanation why = (Explanation) content;
-        String rule =
-                why.rule() == null ? "no rule applies, or the operation is outside the token's scope" : why.rule();
+        String rule = why.rule() == null ? "no rule allows it" : why.rule();
         return "%s: %s\n".formatted(why.allowed() ? "allowed" : "not allowed", rule)
                 + line("Note", Stream.ofNullable(why.note()).toList());
     }
@@ -157,7 +166,8 @@ public class AccessText implements MessageBodyWriter<Record> {
                 token.owner(),
                 token.label(),
                 token.expiresAt() == null ? "never" : token.expiresAt(),
-                token.limits().isEmpty() ? "everything" : String.join("; ", token.limits()));
+                token.limits().isEmpty() ? "everything" : String.join("; ", token.limits()),
+                Objects.toString(token.createdBy(), "unknown"));
     }
 
     /**

@@ -15,6 +15,7 @@ import io.mq.web.representation.AccessJson.Explanation;
 import io.mq.web.representation.AccessJson.Me;
 import io.mq.web.representation.AccessJson.QuotaJson;
 import io.mq.web.representation.AccessJson.QuotaList;
+import io.mq.web.representation.AccessJson.RemainingTokens;
 import io.mq.web.representation.AccessJson.RuleDetails;
 import io.mq.web.representation.AccessJson.RuleList;
 import io.mq.web.representation.AccessJson.TokenDetails;
@@ -43,14 +44,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Manages users, rules, quotas and tokens. Every node serves these requests for the whole cluster. */
 @Path("access")
 @RequestScoped
 @Produces({MediaType.APPLICATION_JSON, MediaType.TEXT_PLAIN})
 public class AccessResource {
+
+    /** An item of a list of provider roles. A name that contains a comma is in double quotes. */
+    private static final Pattern ROLE = Pattern.compile("\"([^\"]++)\"|[^,\\s][^,]*+");
 
     @Inject
     private Session session;
@@ -100,8 +104,13 @@ public class AccessResource {
     @Path("users/{name}")
     public CompletionStage<Response> deleteUser(
             @PathParam("name") String name, @QueryParam("forget") @DefaultValue("false") Boolean forgets) {
-        return respondNoContent(
-                forgets ? session.access().forgetUser(name) : session.access().deleteUser(name));
+        return responder.of(
+                forgets ? session.access().forgetUser(name) : session.access().deleteUser(name),
+                tokens -> tokens.isEmpty()
+                        ? Response.noContent().build()
+                        : Response.ok(new RemainingTokens(
+                                        tokens.stream().map(TokenDetails::of).toList()))
+                                .build());
     }
 
     @GET
@@ -195,8 +204,8 @@ public class AccessResource {
             @QueryParam("resource") @Required String resource,
             @QueryParam("providerRoles") String providerRoles) {
         Set<String> roles = EnumNames.given(providerRoles).stream()
-                .flatMap(list -> Stream.of(list.split(",", -1)))
-                .map(String::strip)
+                .flatMap(list -> ROLE.matcher(list).results())
+                .map(role -> role.group(1) == null ? role.group().strip() : role.group(1))
                 .collect(Collectors.toSet());
         return barrier.read(
                 () -> Explanation.of(session.access().explain(Optional.ofNullable(user), roles, operation, resource)));

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Why an operation is allowed or denied.
@@ -17,24 +18,38 @@ public record AccessExplanation(boolean isAllowed, Optional<AccessRule> rule, Op
     public static AccessExplanation of(AccessPolicy policy, Caller caller, Operation operation, Resource resource) {
         Permissions permissions = policy.permissionsOf(caller);
         Decision decision = permissions.decide(operation, resource);
+        if (decision.rule().isEmpty() && !permissions.isWithinLimits(operation, resource.kind(), resource.name())) {
+            return new AccessExplanation(
+                    false, Optional.empty(), Optional.of("the operation is outside the token's scope"));
+        }
         return new AccessExplanation(
                 decision.isAllowed(),
                 decision.rule(),
                 decision.rule().isPresent() ? Optional.empty() : permissions.explainOwnNames(operation, resource));
     }
 
-    /** @param providerRoles the user's roles from an identity provider, after mapping; empty if they are not known */
+    /**
+     * @param providerRoles the user's roles as an identity provider names them; empty if they are not known
+     * @param mapping returns the roles that one of them grants
+     */
     public static AccessExplanation of(
-            AccessPolicy policy, String name, Set<String> providerRoles, Operation operation, Resource resource) {
+            AccessPolicy policy,
+            String name,
+            Set<String> providerRoles,
+            Function<String, Set<String>> mapping,
+            Operation operation,
+            Resource resource) {
         if (policy.isDeleted(name)) {
             return new AccessExplanation(
                     false, Optional.empty(), Optional.of("this user was deleted, and cannot sign in"));
         }
         Optional<User> user = policy.user(name);
         boolean hasPassword = user.flatMap(User::passwordHash).isPresent();
-        Set<String> roles = new HashSet<>(hasPassword ? Set.of() : providerRoles);
+        Set<String> external = hasPassword ? Set.of() : providerRoles;
+        Set<String> roles = new HashSet<>();
+        external.forEach(role -> roles.addAll(mapping.apply(role)));
         user.ifPresent(found -> roles.addAll(found.roles()));
-        AccessExplanation explanation = of(policy, new Caller(name, roles, List.of()), operation, resource);
+        AccessExplanation explanation = of(policy, new Caller(name, roles, List.of(), external), operation, resource);
         if (hasPassword && !providerRoles.isEmpty()) {
             return explanation.noting("this user has a password, and so gets no roles from an identity provider");
         }
@@ -43,7 +58,14 @@ public record AccessExplanation(boolean isAllowed, Optional<AccessRule> rule, Op
                     + " cannot tell which roles an identity provider gives this user. They may allow or deny more;"
                     + " name them as provider roles to include them");
         }
-        return explanation;
+        List<String> unmapped = external.stream()
+                .filter(role -> mapping.apply(role).isEmpty())
+                .sorted()
+                .toList();
+        return unmapped.isEmpty()
+                ? explanation
+                : explanation.noting(
+                        "mq.access.jwt.roles does not map %s, so only deny rules apply".formatted(unmapped));
     }
 
     private AccessExplanation noting(String text) {

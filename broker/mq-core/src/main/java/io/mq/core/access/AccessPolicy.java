@@ -113,6 +113,14 @@ public final class AccessPolicy {
                 .toList();
     }
 
+    /** Returns the tokens that a user owns or has created. Whoever stole the user's credentials may hold any of them. */
+    public List<AccessToken> tokensKnownTo(String user) {
+        return unsortedTokens()
+                .filter(token -> token.owner().equals(user) || token.creator().equals(Optional.of(user)))
+                .sorted(TOKEN_ORDER)
+                .toList();
+    }
+
     public Stream<AccessToken> unsortedTokens() {
         return tokens.values().stream();
     }
@@ -272,7 +280,14 @@ public final class AccessPolicy {
                 }
             }
             case QUOTA -> quotas.put(entry.key().name(), Quota.of(entry));
-            case TOPIC_CREATOR -> creators.put(entry.key().name(), TopicCreator.of(entry));
+            case TOPIC_CREATOR -> {
+                TopicCreator creator = TopicCreator.of(entry);
+                nameOwners.add(creator);
+                TopicCreator replaced = creators.put(creator.topic(), creator);
+                if (replaced != null && !replaced.equals(creator)) {
+                    nameOwners.remove(replaced);
+                }
+            }
             case FILTER_SCOPE -> filterScopes.put(entry.key().name(), FilterScope.of(entry));
             case SECRET -> secrets.put(entry.key().name(), Secret.of(entry));
         }
@@ -345,7 +360,7 @@ public final class AccessPolicy {
             }
             case RULE -> unindex(rules.remove(key.name()));
             case QUOTA -> quotas.remove(key.name());
-            case TOPIC_CREATOR -> creators.remove(key.name());
+            case TOPIC_CREATOR -> nameOwners.remove(creators.remove(key.name()));
             case FILTER_SCOPE -> filterScopes.remove(key.name());
             case SECRET -> secrets.remove(key.name());
         }

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
  * @param providerRoles the roles that an identity provider gave the owner who created the token. Only their deny rules
  *     apply, because mq would not learn that the provider has withdrawn a role.
  * @param isSession whether the token stands in for its owner's password during a console session
+ * @param creator the user who created the token; empty if anonymous, or if the upgrade to 0.7.0 had not finished
  */
 public record AccessToken(
         String id,
@@ -36,7 +37,8 @@ public record AccessToken(
         Optional<Instant> end,
         List<Permission> limits,
         Set<String> providerRoles,
-        boolean isSession) {
+        boolean isSession,
+        Optional<String> creator) {
 
     /** The prefix of every token secret, which lets people and secret scanners recognize a token. */
     public static final String PREFIX = "mq_";
@@ -52,6 +54,7 @@ public record AccessToken(
     private static final String LIMITS = "limits";
     private static final String PROVIDER_ROLES = "provider_roles";
     private static final String SESSION = "session";
+    private static final String CREATOR = "creator";
 
     public AccessToken {
         limits = List.copyOf(limits);
@@ -80,15 +83,33 @@ public record AccessToken(
                     Map.of("field", "limits"));
         }
         return new AccessToken(
-                hash.substring(0, ID_CHARS), hash, owner, label, createdAt, end, limits, Set.of(), false);
+                hash.substring(0, ID_CHARS),
+                hash,
+                owner,
+                label,
+                createdAt,
+                end,
+                limits,
+                Set.of(),
+                false,
+                Optional.empty());
     }
 
     public AccessToken withProviderRoles(Set<String> roles) {
-        return new AccessToken(id, hash, owner, label, createdAt, end, limits, roles, isSession);
+        return new AccessToken(id, hash, owner, label, createdAt, end, limits, roles, isSession, creator);
     }
 
     public AccessToken withSession(boolean session) {
-        return new AccessToken(id, hash, owner, label, createdAt, end, limits, providerRoles, session);
+        return new AccessToken(id, hash, owner, label, createdAt, end, limits, providerRoles, session, creator);
+    }
+
+    public AccessToken withCreator(Optional<String> user) {
+        return new AccessToken(id, hash, owner, label, createdAt, end, limits, providerRoles, isSession, user);
+    }
+
+    /** Returns the id of a token that is given by its id or its secret. */
+    public static String idOf(String idOrSecret) {
+        return idOrSecret.startsWith(PREFIX) ? hash(idOrSecret).substring(0, ID_CHARS) : idOrSecret;
     }
 
     public static String hash(String secret) {
@@ -114,6 +135,7 @@ public record AccessToken(
         if (isSession) {
             fields.put(SESSION, "true");
         }
+        creator.ifPresent(user -> fields.put(CREATOR, user));
         return AccessEntry.of(AccessEntry.Type.TOKEN, id, fields);
     }
 
@@ -132,7 +154,8 @@ public record AccessToken(
                 Optional.ofNullable(fields.get(END)).map(AccessToken::time),
                 fields.get(LIMITS).lines().map(Permission::parse).toList(),
                 fields.getOrDefault(PROVIDER_ROLES, "").lines().collect(Collectors.toSet()),
-                fields.containsKey(SESSION));
+                fields.containsKey(SESSION),
+                Optional.ofNullable(fields.get(CREATOR)));
     }
 
     private static Instant time(String millis) {

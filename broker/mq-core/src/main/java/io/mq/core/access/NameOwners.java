@@ -4,10 +4,14 @@ import io.mq.core.message.Names;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -15,7 +19,8 @@ import java.util.stream.Stream;
 /**
  * Decides whose a topic or group name is, where a pattern with {@code %u} matches it for several users. Under
  * {@code %u-*}, the name {@code shop-eu-orders} is that of {@code shop-eu} if this user exists or was deleted, and
- * otherwise that of {@code shop}. See docs/decisions/users.md.
+ * otherwise that of {@code shop}. A name that mq knows only as the creator of topics owns just those topics.
+ * See docs/decisions/users.md.
  *
  * <p>One thread modifies it. Any thread may read it.
  */
@@ -23,6 +28,9 @@ public final class NameOwners {
 
     /** The names of users and deleted users. */
     private final NavigableSet<String> known = new ConcurrentSkipListSet<>();
+
+    /** The topics that contain the name of their creator, by creator. */
+    private final NavigableMap<String, Set<String>> created = new ConcurrentSkipListMap<>();
 
     /** The forms of the allow rules with {@code %u}, each with its number of rules. */
     private final Map<Form, Integer> forms = new ConcurrentHashMap<>();
@@ -63,6 +71,20 @@ public final class NameOwners {
         }
     }
 
+    void add(TopicCreator creator) {
+        if (creator.topic().contains(creator.user()) && !resemblesDeadLetters(creator.user())) {
+            created.computeIfAbsent(creator.user(), first -> ConcurrentHashMap.newKeySet())
+                    .add(creator.topic());
+        }
+    }
+
+    void remove(TopicCreator creator) {
+        created.computeIfPresent(creator.user(), (user, topics) -> {
+            topics.remove(creator.topic());
+            return topics.isEmpty() ? null : topics;
+        });
+    }
+
     /** @param change 1 for an added rule, and -1 for a removed one */
     void count(AccessRule rule, int change) {
         if (rule.allows() && rule.permission().hasUser()) {
@@ -72,6 +94,7 @@ public final class NameOwners {
 
     void clear() {
         known.clear();
+        created.clear();
         forms.clear();
     }
 
@@ -107,15 +130,30 @@ public final class NameOwners {
             return Stream.empty();
         }
         String rest = wanted.pattern().substring(form.lead.length());
-        Stream<String> shorter = IntStream.rangeClosed(stem.length() - form.lead.length(), rest.length())
-                .mapToObj(end -> rest.substring(0, end))
-                .filter(known::contains);
-        Stream<String> longer = wanted.isPrefix()
-                ? known.subSet(rest, false, rest + Character.MAX_VALUE, false).stream()
-                : Stream.empty();
-        return Stream.concat(shorter, longer)
-                .filter(other -> !other.equals(user))
-                .flatMap(form::namesOf);
+        Function<NavigableSet<String>, Stream<String>> othersAmong = users -> {
+            Stream<String> shorter = IntStream.rangeClosed(stem.length() - form.lead.length(), rest.length())
+                    .mapToObj(end -> rest.substring(0, end))
+                    .filter(users::contains);
+            Stream<String> longer = wanted.isPrefix()
+                    ? users.subSet(rest, false, rest + Character.MAX_VALUE, false).stream()
+                    : Stream.empty();
+            return Stream.concat(shorter, longer).filter(other -> !other.equals(user));
+        };
+        return Stream.concat(
+                othersAmong.apply(known).flatMap(form::namesOf),
+                othersAmong
+                        .apply(created.navigableKeySet())
+                        .filter(other -> !known.contains(other))
+                        .flatMap(other -> createdBy(form, other)));
+    }
+
+    /** Returns the topics that a user created under their own name, with their dead-letter topics. */
+    private Stream<Permission> createdBy(Form form, String user) {
+        return created.getOrDefault(user, Set.of()).stream()
+                .filter(topic -> form.namesOf(user).anyMatch(names -> names.matches(Resource.Kind.TOPIC, topic)))
+                .flatMap(topic -> Stream.of(
+                        Permission.names(form.kind, topic, false),
+                        Permission.names(form.kind, topic + Names.DEAD_LETTER_SUFFIX, true)));
     }
 
     /** Returns whether an allow rule could give this user's names to another user, unless mq knows the former. */

@@ -4,6 +4,7 @@ import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.access.DeletedUser;
 import io.mq.core.access.Resource;
+import io.mq.core.access.Subject;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.access.AccessEdit;
@@ -59,6 +60,11 @@ public final class AccessEntries {
         return catalog.hasLevel(FeatureLevels.RELEASE_0_6);
     }
 
+    /** Returns whether every node stores who created a token. Version 0.6.0 would drop that field. */
+    public boolean supportsTokenCreators() {
+        return catalog.hasLevel(FeatureLevels.RELEASE_0_7);
+    }
+
     /** Completes when this node has every change of the entries that was acknowledged before this call. */
     public CompletableFuture<Void> caughtUp() {
         return catalog.barriers().pass();
@@ -69,6 +75,16 @@ public final class AccessEntries {
         return Stream.concat(
                 catalog.state().catalog().topics().stream().map(topic -> Resource.topic(topic.name())),
                 catalog.state().groups().all().map(group -> Resource.group(group.name())));
+    }
+
+    /** Returns the repeating schedules that a user owns, sorted, each as {@code topic/name}. */
+    public List<String> schedulesOf(String user) {
+        return catalog.state().catalog().topics().stream()
+                .flatMap(topic -> catalog.state().schedules().of(topic).stream()
+                        .filter(stored -> stored.declared().owner().user().equals(user))
+                        .map(stored -> topic.name() + "/" + stored.key().name()))
+                .sorted()
+                .toList();
     }
 
     public boolean hasFilter(String group) {
@@ -137,6 +153,16 @@ public final class AccessEntries {
             throw BrokerException.of(
                     Reason.UPGRADE_UNFINISHED,
                     "a rule with %u could give this user's topics to another user; finish the upgrade with 'mq cluster upgrade' first, and deny the user everything meanwhile");
+        }
+        // Deleting a user deletes its rules, so the lock can only follow, and a crash in between must grant nothing.
+        if (policy().rulesOf(Subject.user(key.name())).stream().anyMatch(rule -> !rule.allows())
+                || policy().user(key.name()).stream()
+                        .flatMap(user -> policy().denyRulesOf(user.roles()))
+                        .findAny()
+                        .isPresent()) {
+            throw BrokerException.of(
+                    Reason.UPGRADE_UNFINISHED,
+                    "an interrupted deletion could free this user of deny rules; finish the upgrade with 'mq cluster upgrade' first, and deny the user everything meanwhile");
         }
         return new DeletedUser(key.name())
                 .asRules().stream()

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Thrown when the broker rejects a request or cannot complete it. It carries a stable {@link Reason}, machine-readable
@@ -36,9 +37,10 @@ public final class BrokerException extends RuntimeException {
 
     private BrokerException(
             Reason reason, String message, Map<String, String> metadata, Duration retryAfter, Throwable cause) {
-        super(message, cause, false, cause != null);
+        super(TokenText.hidden(message), cause, false, cause != null);
         this.reason = Objects.requireNonNull(reason);
-        this.metadata = Map.copyOf(metadata);
+        this.metadata = metadata.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, entry -> TokenText.hidden(entry.getValue())));
         this.retryAfter = retryAfter;
         this.recheck = null;
         this.isConfirmed = false;

@@ -19,9 +19,11 @@ import io.mq.core.broker.AccessEntries;
 import io.mq.core.command.access.Author;
 import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.EditAccessEntryCommand.Action;
+import io.mq.core.command.access.EditAccessEntryCommand.Revocation;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
+import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.session.auth.PasswordChecks;
 import io.mq.core.session.auth.ScramVerifiers;
@@ -64,6 +66,9 @@ public final class AccessAdministration {
 
     private static final Duration SESSION_LIFETIME_MAX = Duration.ofHours(12);
 
+    /** mq does not learn that a provider has disabled an account, so the tokens of its user must end by themselves. */
+    private static final Duration PROVIDER_USER_LIFETIME_MAX = Duration.ofDays(30);
+
     /** Creating a token removes up to this many expired tokens, so that expired tokens cannot accumulate. */
     private static final int EXPIRED_TOKENS_REMOVED_MAX = 100;
 
@@ -71,6 +76,7 @@ public final class AccessAdministration {
     private final AuditTrail trail;
     private final AccessEntries entries;
     private final PasswordChecks passwords;
+    private final ExternalUsers externalUsers;
     private final ScramVerifiers scram;
     private final TokenLimit tokenLimit;
     private final InstantSource clock;
@@ -88,7 +94,8 @@ public final class AccessAdministration {
      *
      * @param password also ends the user's console sessions
      * @param roles replaces all roles
-     * @param revokesTokens whether to delete the user's API tokens
+     * @param revokesTokens whether to delete the user's API tokens. An administrator also deletes those that the user
+     *     created for others.
      */
     public record UserChange(
             Optional<String> password,
@@ -97,14 +104,18 @@ public final class AccessAdministration {
             Set<String> removedRoles,
             boolean revokesTokens) {}
 
-    /** @param tokens present after a password change: the user's API tokens, which stay valid */
-    public record AlteredUser(User user, Optional<List<AccessToken>> tokens) {}
+    /**
+     * @param tokens present after a password change: the API tokens that stay valid, and that a revocation would delete
+     * @param schedules present after a password change: the user's repeating schedules, which keep publishing
+     */
+    public record AlteredUser(User user, Optional<List<AccessToken>> tokens, Optional<List<String>> schedules) {}
 
     AccessAdministration(
             Authorizer authorizer,
             AuditTrail trail,
             AccessEntries entries,
             PasswordChecks passwords,
+            ExternalUsers externalUsers,
             ScramVerifiers scram,
             TokenLimit tokenLimit,
             InstantSource clock,
@@ -113,6 +124,7 @@ public final class AccessAdministration {
         this.trail = trail;
         this.entries = entries;
         this.passwords = passwords;
+        this.externalUsers = externalUsers;
         this.scram = scram;
         this.tokenLimit = tokenLimit;
         this.clock = clock;
@@ -298,7 +310,11 @@ public final class AccessAdministration {
             requireAdministrator();
         } else {
             requireAdministratorOr(name);
-            password.ifPresent(any -> requireNoProviderDenial(name, "set a password"));
+            if (password.isPresent()
+                    && policy().user(name).flatMap(User::passwordHash).isEmpty()) {
+                // The password would outlive the caller's certificate or account, and escape the provider's roles.
+                authorizer.require(Operation.ADMINISTER, Kind.CLUSTER, Resource.CLUSTER.name(), "set a first password");
+            }
         }
         Optional<Set<String>> roles = change.roles().map(AccessAdministration::requireValidRoles);
         Set<String> added = requireValidRoles(change.addedRoles());
@@ -310,20 +326,27 @@ public final class AccessAdministration {
         Runnable check = () -> Stream.concat(roles.orElse(Set.of()).stream(), added.stream())
                 .filter(role -> !requireUser(name).roles().contains(role))
                 .forEach(role -> requireNoNearMiss("roles", role));
+        boolean isAdministrator = isAdministrator();
+        Revocation scope = isAdministrator ? Revocation.ALL : Revocation.OWN;
         // Send only the changed fields, because this node's copy of the other fields may be stale.
         return hash(name, password)
                 .thenCombine(scram.create(password), (hash, verifier) -> User.change(name, hash, verifier, roles))
                 .thenCompose(entry -> submit(
                         "user " + name,
-                        EditAccessEntryCommand.alter(entry, added, removed).revokingTokens(change.revokesTokens()),
+                        EditAccessEntryCommand.alter(entry, added, removed)
+                                .revoking(change.revokesTokens() ? scope : Revocation.NONE),
                         check))
                 // The change is made, so the result does without the barrier if that fails.
                 .thenCompose(done -> entries.caughtUp().exceptionally(behind -> null))
-                .thenApply(upToDate -> new AlteredUser(requireUser(name), password.map(any -> apiTokensOf(name))));
+                .thenApply(upToDate -> new AlteredUser(
+                        requireUser(name),
+                        password.map(any -> validApiTokens(
+                                isAdministrator ? policy().tokensKnownTo(name) : policy().tokensOf(name))),
+                        password.map(any -> entries.schedulesOf(name))));
     }
 
-    private List<AccessToken> apiTokensOf(String user) {
-        return policy().tokensOf(user).stream()
+    private List<AccessToken> validApiTokens(List<AccessToken> tokens) {
+        return tokens.stream()
                 .filter(token -> !token.isSession() && !token.hasExpired(clock.instant()))
                 .toList();
     }
@@ -333,9 +356,19 @@ public final class AccessAdministration {
     }
 
     private static BrokerException userNotFound(String name) {
+        return userNotFound(name, "");
+    }
+
+    /** @param advice continues the message */
+    private static BrokerException userNotFound(String name, String advice) {
         String valid = Subject.requireValidName("name", name);
         return BrokerException.of(
-                Reason.USER_NOT_FOUND, "user '%s' does not exist".formatted(valid), Map.of("name", valid));
+                Reason.USER_NOT_FOUND, "user '%s' does not exist%s".formatted(valid, advice), Map.of("name", valid));
+    }
+
+    /** Quotes a name for a command that the reader may paste into a shell. */
+    private static String shellWord(String name) {
+        return name.matches("[\\w.@-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
     }
 
     private static Set<String> requireValidRoles(Set<String> roles) {
@@ -357,17 +390,37 @@ public final class AccessAdministration {
                 : passwords.hash(password.get()).thenApply(Optional::of);
     }
 
-    /** Deletes a user, together with the user's tokens, rules and quota, and locks the name out. */
-    public CompletableFuture<Void> deleteUser(String name) {
+    /**
+     * Deletes a user, together with the user's tokens, rules and quota, and locks the name out.
+     *
+     * @return the tokens that the user created for others. They stay valid, because applications depend on them.
+     */
+    public CompletableFuture<List<AccessToken>> deleteUser(String name) {
         requireAdministrator();
-        return delete(userKey(name), () -> userNotFound(name));
+        AccessEntry.Key key = userKey(name);
+        return delete(
+                        key,
+                        () -> userNotFound(
+                                name,
+                                policy().isDeleted(key.name())
+                                        ? "; it is already deleted, and its name is locked"
+                                        : ", so nothing was locked. To lock out a certificate or an external user of this name, run: mq user add %1$s --without-password && mq user delete %1$s"
+                                                .formatted(shellWord(name))))
+                .thenApply(done -> createdForOthers(key.name()));
     }
 
     /** Like {@link #deleteUser}, but frees the name, also if the user is already deleted. */
-    public CompletableFuture<Void> forgetUser(String name) {
+    public CompletableFuture<List<AccessToken>> forgetUser(String name) {
         requireAdministrator();
         AccessEntry.Key key = userKey(name);
-        return delete(Action.FORGET, key, () -> userNotFound(name), () -> requireNoHeir(key.name()));
+        return delete(Action.FORGET, key, () -> userNotFound(name), () -> requireNoHeir(key.name()))
+                .thenApply(done -> createdForOthers(key.name()));
+    }
+
+    private List<AccessToken> createdForOthers(String user) {
+        return validApiTokens(policy().tokensKnownTo(user)).stream()
+                .filter(token -> !token.owner().equals(user))
+                .toList();
     }
 
     private void requireNoHeir(String name) {
@@ -453,7 +506,7 @@ public final class AccessAdministration {
      *
      * @param user the user to check, or empty for the caller. Token limits and roles from an identity provider are
      *     known only for the caller.
-     * @param providerRoles the roles to assume from an identity provider, after mapping
+     * @param providerRoles the roles to assume from an identity provider, as the provider names them
      * @param operation the name of a single operation
      * @param resource in rule syntax, but without wildcards
      */
@@ -468,9 +521,8 @@ public final class AccessAdministration {
             return AccessExplanation.of(policy(), caller, first, theOne);
         }
         requireAdministrator();
-        Set<String> roles = requireValidRoles(providerRoles);
-        roles.forEach(role -> requireNoNearMiss("providerRoles", role));
-        return AccessExplanation.of(policy(), name, roles, first, theOne);
+        Set<String> named = providerRoles.stream().map(Subject::normalized).collect(Collectors.toSet());
+        return AccessExplanation.of(policy(), name, named, externalUsers::rolesOf, first, theOne);
     }
 
     /** Returns all quotas, sorted by subject. */
@@ -567,7 +619,7 @@ public final class AccessAdministration {
 
     /**
      * @param owner empty for the caller
-     * @param lifetime empty for a token that never expires
+     * @param lifetime empty for the longest that the caller may choose, which is usually unlimited
      */
     public CompletableFuture<NewToken> createToken(
             Optional<String> owner, String label, Optional<Duration> lifetime, List<Permission> limits) {
@@ -584,7 +636,12 @@ public final class AccessAdministration {
         String name = owner.map(Subject::normalized)
                 .orElseGet(() -> authorizer.caller().name());
         requireAdministratorOr(name);
-        requireUser(name);
+        if (policy().user(name).isEmpty()) {
+            throw userNotFound(
+                    name,
+                    " in mq, and only mq's users can own tokens. The token gets the roles of that user, not those from a provider. An administrator can run: mq user add %s --without-password --role ROLE"
+                            .formatted(shellWord(name)));
+        }
         String validLabel = Subject.requireValidName("label", label);
         Instant now = Instant.ofEpochMilli(clock.millis());
         if (lifetime.filter(span -> span.compareTo(LIFETIME_MIN) < 0 || span.compareTo(LIFETIME_MAX) > 0)
@@ -603,7 +660,10 @@ public final class AccessAdministration {
             requireNoProviderDenial(name, "create a token during the upgrade");
         }
         String secret = AccessToken.newSecret(random);
-        AccessToken token = AccessToken.of(secret, name, validLabel, now, lifetime.map(now::plus), limits)
+        AccessToken token = AccessToken.of(secret, name, validLabel, now, endOfToken(name, now, lifetime), limits)
+                .withCreator(Optional.of(authorizer.caller())
+                        .filter(caller -> caller.isKnown() && entries.supportsTokenCreators())
+                        .map(Caller::name))
                 .withProviderRoles(keepsRoles ? providerRolesOf(name) : Set.of())
                 .withSession(isSession && entries.supportsSessionTokens());
         if (!isAdministrator()) {
@@ -615,6 +675,28 @@ public final class AccessAdministration {
                         EditAccessEntryCommand.of(Action.PUT, token.toEntry()),
                         () -> {}))
                 .thenApply(done -> new NewToken(token, secret));
+    }
+
+    /** Keeps callers from prolonging their own access by creating a token. A console session stands for a password. */
+    private Optional<Instant> endOfToken(String owner, Instant now, Optional<Duration> lifetime) {
+        Identity identity = authorizer.identity();
+        if (identity instanceof Identity.Named && !isAdministrator()) {
+            Duration span = lifetime.orElse(PROVIDER_USER_LIFETIME_MAX);
+            if (span.compareTo(PROVIDER_USER_LIFETIME_MAX) > 0) {
+                throw Bounds.invalid(
+                        "expiresIn",
+                        "must be at most %dd, because the token would outlive your account at the identity provider; an administrator can create a longer one for you"
+                                .formatted(PROVIDER_USER_LIFETIME_MAX.toDays()));
+            }
+            return Optional.of(now.plus(span));
+        }
+        Optional<Instant> parentEnd = identity instanceof Identity.Token token
+                ? policy().token(token.id())
+                        .filter(parent -> !parent.isSession() && parent.owner().equals(owner))
+                        .flatMap(AccessToken::end)
+                : Optional.empty();
+        return Stream.concat(lifetime.map(now::plus).stream(), parentEnd.stream())
+                .min(Instant::compareTo);
     }
 
     /** Schedules outlive a session, so it must not be a way to hand out or prolong access. */
@@ -637,7 +719,8 @@ public final class AccessAdministration {
     }
 
     /** Deletes a token. A caller may always delete the token that they signed in with, in order to sign out. */
-    public CompletableFuture<Void> deleteToken(String id) {
+    public CompletableFuture<Void> deleteToken(String idOrSecret) {
+        String id = AccessToken.idOf(idOrSecret);
         Optional<String> owner = policy().token(id).map(AccessToken::owner);
         // Treat an unknown token like another user's token, so that the error does not reveal which ids exist.
         if (owner.isEmpty() || !owner.get().equals(authorizer.caller().name())) {

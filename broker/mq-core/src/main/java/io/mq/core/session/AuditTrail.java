@@ -3,6 +3,7 @@ package io.mq.core.session;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.error.TokenText;
 import io.mq.core.session.Audit.Event;
 import io.mq.core.session.Audit.Outcome;
 import java.time.InstantSource;
@@ -99,8 +100,8 @@ final class AuditTrail {
                 user,
                 address,
                 action,
-                Detail.shortened(object, OBJECT_CHARS_MAX),
+                Detail.shortened(TokenText.hidden(object), OBJECT_CHARS_MAX),
                 outcome,
-                Detail.shortened(detail.toString(), DETAIL_CHARS_MAX)));
+                Detail.shortened(TokenText.hidden(detail.toString()), DETAIL_CHARS_MAX)));
     }
 }

@@ -70,6 +70,7 @@ public final class Sessions {
     private final TokenLimit tokenLimit;
     private final HeaderSignIns headers;
     private final SignInMetrics metrics = new SignInMetrics();
+    private final ExternalUsers externalUsers;
     private final Audit audit;
     private final CoalescingAudit coalescingAudit;
 
@@ -114,6 +115,7 @@ public final class Sessions {
                 policy, clock, passwords, externalUsers, new VerifiedHeaderCache(random, platform.nanoClock()));
         this.accounts = new Accounts(platform.nanoClock());
         this.tokenLimit = new TokenLimit(policy, clock, broker.memory().capacities());
+        this.externalUsers = externalUsers;
         this.audit = audit;
         this.coalescingAudit = new CoalescingAudit(audit, platform.nanoClock());
         this.throttledSignIns = new CoalescingAudit(audit, platform.nanoClock());
@@ -422,7 +424,7 @@ public final class Sessions {
 
     AccessAdministration administration(Authorizer authorizer, AuditTrail trail) {
         return new AccessAdministration(
-                authorizer, trail, broker.accessEntries(), passwords, scram, tokenLimit, clock, random);
+                authorizer, trail, broker.accessEntries(), passwords, externalUsers, scram, tokenLimit, clock, random);
     }
 
     private static void end(Consumer<BrokerException> call, BrokerException reason) {

@@ -28,6 +28,7 @@ import io.mq.core.message.ScheduleOwner;
 import io.mq.core.message.Timing;
 import io.mq.core.message.TopicConfig;
 import io.mq.core.queue.maintenance.PurgeOptions;
+import io.mq.core.session.AccessAdministration.UserChange;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.state.schedule.ScheduleState;
 import java.io.IOException;
@@ -63,6 +64,19 @@ class RepeatingSessionTest extends SessionFixture {
 
     private static Declared declare(Session session, String name) {
         return declare(session, name, MINUTELY, TICK);
+    }
+
+    @Test
+    void passwordChangeNamesTheUsersSchedules() {
+        declare(user("kim", "admin"), "report");
+        declare(admin, "foreign");
+
+        assertThat(admin.access()
+                        .alterUser(
+                                "kim", new UserChange(Optional.of("new"), Optional.empty(), Set.of(), Set.of(), false))
+                        .join()
+                        .schedules())
+                .contains(List.of("news/report"));
     }
 
     private void setClock(long seconds) {

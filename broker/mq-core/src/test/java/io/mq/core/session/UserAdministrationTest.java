@@ -12,18 +12,24 @@ import io.mq.core.access.Operation;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Quota;
 import io.mq.core.access.QuotaLimit;
+import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.Subject;
+import io.mq.core.access.TopicCreator;
 import io.mq.core.access.TopicScope;
 import io.mq.core.access.User;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.access.Author;
 import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.EditAccessEntryCommand.Action;
+import io.mq.core.config.RoleMapping;
+import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
+import io.mq.core.session.AccessAdministration.NewToken;
 import io.mq.core.session.AccessAdministration.UserChange;
+import io.mq.core.session.auth.Credentials;
 import io.mq.core.session.auth.Identity;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -309,6 +316,231 @@ class UserAdministrationTest extends SessionFixture {
         second.alterUser("second", Optional.empty(), Optional.of(Set.of())).join();
         assertRefused(
                 Reason.LAST_ADMINISTRATOR, () -> second.deleteRule(own.id()).join());
+    }
+
+    @Test
+    void administratorWhoCannotSignInDoesNotCount() {
+        addUser("ghost", "admin").join();
+        token(admin, "ghost", Optional.of(Duration.ofSeconds(1)));
+        admin.access()
+                .createToken(
+                        Optional.of("ghost"),
+                        "narrow",
+                        Optional.empty(),
+                        List.of(Permission.parse("publish topic:news")))
+                .join();
+
+        assertRefused(
+                Reason.LAST_ADMINISTRATOR,
+                () -> admin.access().deleteUser("admin").join());
+
+        Session ghost = signIn(token(admin, "ghost", Optional.of(Duration.ofDays(1))));
+        ghost.access().deleteUser("admin").join();
+        put(new User("kim", Optional.of("hash"), Set.of("admin"), "").toEntry());
+        assertThat(ghost.access()
+                        .alterUser("ghost", Optional.empty(), Optional.of(Set.of()))
+                        .join()
+                        .roles())
+                .isEmpty();
+    }
+
+    private static NewToken token(Session creator, String owner, Optional<Duration> lifetime) {
+        return creator.access()
+                .createToken(Optional.of(owner), "job", lifetime, List.of())
+                .join();
+    }
+
+    private Session signIn(NewToken token) {
+        return sessions.signIn(new Credentials(Optional.of("Bearer " + token.secret()), List.of(), "192.0.2.1"))
+                .join();
+    }
+
+    @Test
+    void firstPasswordNeedsAnAdministrator() {
+        addUser("kim", "viewer").join();
+        Optional<String> password = Optional.of("a long password");
+
+        for (Session kim : List.of(external("kim"), forwarded(new Identity.Certified("kim", now.plusSeconds(60))))) {
+            assertThat(assertRefused(
+                            Reason.PERMISSION_DENIED, () -> kim.access().alterUser("kim", password, Optional.empty())))
+                    .hasMessageContaining("first password");
+        }
+        admin.access().alterUser("kim", password, Optional.empty()).join();
+        assertThat(forwarded("kim")
+                        .access()
+                        .alterUser("kim", password, Optional.empty())
+                        .join()
+                        .passwordHash())
+                .isPresent();
+    }
+
+    @Test
+    void tokensForOthersAreListedAndRevokedOnlyOnRequest() throws IOException {
+        addUser("shop").join();
+        AccessToken ofAlice =
+                token(user("alice", "admin"), "shop", Optional.empty()).token();
+        AccessToken ofBob =
+                token(user("bob", "admin"), "shop", Optional.empty()).token();
+        fixture.restart();
+        openSessions();
+        UserChange revoke = new UserChange(Optional.empty(), Optional.empty(), Set.of(), Set.of(), true);
+
+        assertThat(ofAlice.creator()).contains("alice");
+        assertThat(admin.access().deleteUser("bob").join()).containsExactly(ofBob);
+        assertThat(admin.access()
+                        .alterUser(
+                                "alice",
+                                new UserChange(Optional.of("new"), Optional.of(Set.of()), Set.of(), Set.of(), false))
+                        .join()
+                        .tokens()
+                        .orElseThrow())
+                .contains(ofAlice)
+                .doesNotContain(ofBob);
+
+        forwarded("alice").access().alterUser("alice", revoke).join();
+        assertThat(admin.access().tokens())
+                .as("after a revocation by the demoted creator")
+                .contains(ofAlice);
+        admin.access().alterUser("alice", revoke).join();
+        assertThat(admin.access().tokens()).contains(ofBob).doesNotContain(ofAlice);
+    }
+
+    @Test
+    void creatorIsStoredOnlyOnceEveryNodeKeepsIt() throws IOException {
+        restartAtLevel(FeatureLevels.RELEASE_0_6);
+
+        assertThat(token(admin, "admin", Optional.empty()).token().creator()).isEmpty();
+    }
+
+    @Test
+    void tokenCannotProlongItself() {
+        addUser("shop").join();
+        Duration hour = Duration.ofHours(1);
+        Session parent = signIn(token(admin, "admin", Optional.of(hour)));
+        Session console = signIn(forwarded("admin")
+                .access()
+                .createToken(Optional.empty(), "console", Optional.of(hour), List.of(), true)
+                .join());
+
+        assertThat(token(parent, "admin", Optional.empty()).token().end()).contains(now.plus(hour));
+        assertThat(token(parent, "admin", Optional.of(Duration.ofDays(1)))
+                        .token()
+                        .end())
+                .contains(now.plus(hour));
+        assertThat(token(parent, "admin", Optional.of(Duration.ofSeconds(5)))
+                        .token()
+                        .end())
+                .contains(now.plusSeconds(5));
+        assertThat(token(parent, "shop", Optional.empty()).token().end()).isEmpty();
+        assertThat(token(console, "admin", Optional.empty()).token().end()).isEmpty();
+    }
+
+    @Test
+    void tokenOfAProviderUserLastsAtMostThirtyDays() {
+        Session kim = external("kim", "viewer");
+        assertThat(assertRefused(Reason.USER_NOT_FOUND, () -> token(kim, "kim", Optional.empty())))
+                .hasMessageContaining("mq user add kim --without-password");
+        addUser("kim").join();
+
+        assertThat(token(kim, "kim", Optional.empty()).token().end()).contains(now.plus(Duration.ofDays(30)));
+        assertThat(assertRefused(Reason.INVALID_FIELD, () -> token(kim, "kim", Optional.of(Duration.ofDays(31)))))
+                .hasMessageContaining("at most 30d");
+        assertThat(token(external("lee", "admin"), "kim", Optional.empty())
+                        .token()
+                        .end())
+                .isEmpty();
+    }
+
+    @Test
+    void secretRevokesItsTokenAndIsNeverQuoted() {
+        NewToken leaked = token(admin, "admin", Optional.empty());
+        String secret = leaked.secret();
+        String jwt = "eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJraW0ifQ.c2ln";
+
+        for (String text : List.of(secret, jwt)) {
+            assertRefused(
+                    Reason.TOKEN_NOT_FOUND,
+                    () -> admin.access().deleteToken("Bearer " + text).join());
+            BrokerException refusal = assertRefused(
+                    Reason.USER_NOT_FOUND, () -> admin.access().deleteUser(text).join());
+            assertThat(refusal.getMessage() + refusal.metadata()).doesNotContain(text);
+        }
+        admin.access().deleteToken(secret).join();
+
+        assertThat(admin.access().tokens()).doesNotContain(leaked.token());
+        assertThat(auditEvents.toString()).doesNotContain(secret, jwt);
+    }
+
+    @Test
+    void deletingAnUnknownNameSaysHowToLockIt() {
+        assertThat(assertRefused(
+                        Reason.USER_NOT_FOUND,
+                        () -> admin.access().deleteUser("CN=a b").join()))
+                .hasMessageEndingWith("mq user add 'CN=a b' --without-password && mq user delete 'CN=a b'");
+    }
+
+    @Test
+    void userWithDenyRulesIsDeletedOnlyAfterAnUpgrade() throws IOException {
+        restartAtLevel(FeatureLevels.RELEASE_0_6);
+        addUser("kim").join();
+        deny("kim", "all topic:payroll");
+        addUser("sam", "intern").join();
+        addRule(false, "intern", "all topic:payroll").join();
+
+        for (String name : List.of("kim", "sam")) {
+            assertRefused(
+                    Reason.UPGRADE_UNFINISHED,
+                    () -> admin.access().deleteUser(name).join());
+        }
+        assertThat(admin.access().users()).extracting(User::name).contains("kim", "sam");
+    }
+
+    @Test
+    void creatorWhoIsNoUserKeepsItsTopicsFromAShorterName() throws IOException {
+        String[] topics = {"shop-us-orders", "shop-us-orders.dlq", "shop-us-orders2", "shop-news"};
+        addRule(true, "team", "all topic:%u-*").join();
+        for (String topic : List.of("shop-us-orders", "shop-news")) {
+            fixture.create(topic, 1);
+            put(new TopicCreator(topic, "shop-us").toEntry());
+        }
+        fixture.restart();
+        openSessions();
+        Session shop = user("shop", "team");
+
+        assertThat(readable(shop, topics)).containsExactly("shop-us-orders2", "shop-news");
+
+        admin.deleteTopic("shop-us-orders").join();
+        assertThat(readable(shop, topics)).containsExactly(topics);
+    }
+
+    @Test
+    void explanationMapsProviderRolesAndNamesTheScopeOnlyOfAToken() {
+        addRule(false, "intern", "all topic:payroll").join();
+        Function<String, AccessExplanation> ofKim = topic -> AccessExplanation.of(
+                fixture.broker().accessEntries().policy(),
+                "kim",
+                Set.of("dev", "admin", "intern"),
+                RoleMapping.parse("dev=consumer")::rolesOf,
+                Operation.CONSUME,
+                Resource.topic(topic));
+        Session narrow = signIn(admin.access()
+                .createToken(
+                        Optional.empty(), "narrow", Optional.empty(), List.of(Permission.parse("publish topic:news")))
+                .join());
+
+        assertThat(ofKim.apply("news").rule().orElseThrow().subject()).isEqualTo(Subject.role("consumer"));
+        assertThat(ofKim.apply("news").note().orElseThrow()).contains("does not map [admin, intern]");
+        assertThat(ofKim.apply("payroll").isAllowed()).isFalse();
+        assertThat(narrow.access()
+                        .explain(Optional.empty(), "consume", "topic:news")
+                        .note()
+                        .orElseThrow())
+                .contains("token's scope");
+        assertThat(user("sam")
+                        .access()
+                        .explain(Optional.empty(), "consume", "topic:news")
+                        .note())
+                .isEmpty();
     }
 
     @Test

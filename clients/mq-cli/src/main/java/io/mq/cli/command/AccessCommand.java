@@ -2,6 +2,10 @@ package io.mq.cli.command;
 
 import io.mq.cli.node.Route;
 import io.mq.cli.shell.Json;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -22,6 +26,8 @@ public record AccessCommand(CliInvocation call) {
 
     private static final String ROLE = "role:";
     private static final String USER = "user:";
+    private static final String SECRET_PREFIX = "mq_";
+    private static final int ID_BYTES = 8;
 
     @Command(name = "me", aliases = "whoami", description = "Show the authenticated user.")
     void me() {
@@ -125,10 +131,9 @@ public record AccessCommand(CliInvocation call) {
             @Parameters(paramLabel = "RESOURCE") String resource,
             @Option(
                             names = "--provider-role",
-                            split = ",",
-                            paramLabel = "ROLE",
-                            description = "A role that the user gets from single sign-on or an identity store, after"
-                                    + " mapping. mq knows these only for the caller.")
+                            paramLabel = "ROLE[,ROLE...]",
+                            description =
+                                    "The user's roles as the identity provider names them. The node applies mq.access.jwt.roles. mq knows them only for the caller.")
                     List<String> roles) {
         call.relay(
                 "GET",
@@ -211,7 +216,8 @@ public record AccessCommand(CliInvocation call) {
             @Option(
                             names = "--expires-in",
                             paramLabel = "DURATION",
-                            description = "The token's lifetime, such as 90d. Default: no expiry.")
+                            description =
+                                    "The token's lifetime, such as 90d. Default: no expiry, or 30d after single sign-on unless you are an administrator.")
                     String lifetime,
             @Option(
                             names = "--only",
@@ -228,9 +234,21 @@ public record AccessCommand(CliInvocation call) {
     }
 
     @Command(name = "delete-token", description = "Revoke a token, and end the open calls that use it.")
-    void deleteToken(@Parameters(paramLabel = "ID") String id) {
+    void deleteToken(@Parameters(paramLabel = "ID", description = "The token's id, or its secret.") String token) {
+        String id = token.contains(SECRET_PREFIX) ? idOf(token) : token;
         call.confirmTarget("Delete token " + id);
         call.relay("DELETE", Route.of("access", "tokens", id), null);
+    }
+
+    /** Computes the id as the node does, so that the secret gets into no URL, proxy log or error. */
+    private static String idOf(String pasted) {
+        String secret = pasted.substring(pasted.indexOf(SECRET_PREFIX)).strip();
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash, 0, ID_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Command(

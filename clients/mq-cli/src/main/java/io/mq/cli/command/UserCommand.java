@@ -74,7 +74,9 @@ public record UserCommand(CliInvocation call) {
         @Parameters(paramLabel = "USER")
         private String name;
 
-        @Option(names = "--revoke-tokens", description = "Also revoke the user's API tokens.")
+        @Option(
+                names = "--revoke-tokens",
+                description = "Also revoke the API tokens that the user owns or has created.")
         private boolean revokesTokens;
 
         @Mixin
@@ -136,19 +138,23 @@ public record UserCommand(CliInvocation call) {
 
     private boolean offerToRevoke(String user) {
         List<Json> tokens = call.rest().get(Route.of("access", "tokens")).objects("tokens").stream()
-                .filter(token -> token.text("owner").equals(user)
+                .filter(token -> (token.text("owner").equals(user)
+                                || token.find("createdBy").equals(Optional.of(user)))
                         && !token.find("session").equals(Optional.of("true")))
                 .toList();
         tokens.forEach(token -> call.shell()
-                .printStatus("Token %s (%s), created %s"
-                        .formatted(token.text("id"), token.text("label"), token.text("createdAt"))));
+                .printStatus("Token %s (%s) of %s, created %s"
+                        .formatted(
+                                token.text("id"), token.text("label"), token.text("owner"), token.text("createdAt"))));
         return !tokens.isEmpty()
                 && call.shell().confirm("Revoke these tokens too, as you should if the old password was stolen?");
     }
 
-    @Command(name = "revoke-tokens", description = "Revoke all API tokens of a user, and end their open calls.")
+    @Command(
+            name = "revoke-tokens",
+            description = "Revoke all API tokens that a user owns or has created, and end their open calls.")
     void revokeTokens(@Parameters(paramLabel = "USER") String name) {
-        call.confirm("Revoke all tokens of '" + name + "'");
+        call.confirm("Revoke all tokens that '" + name + "' owns or has created for others");
         call.relay("PATCH", USERS.belowUser(name), Json.of("revokeTokens", true));
     }
 

@@ -13,6 +13,7 @@ import io.mq.core.access.Role;
 import io.mq.core.access.Subject;
 import io.mq.core.access.User;
 import io.mq.core.command.access.EditAccessEntryCommand.Action;
+import io.mq.core.command.access.EditAccessEntryCommand.Revocation;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -104,9 +106,10 @@ public final class AccessEdit {
         }
         if (key.type() == AccessEntry.Type.USER && (action == Action.ALTER || action == Action.REGAIN)) {
             boolean setsPassword = User.of(command.change()).passwordHash().isPresent();
-            policy.tokensOf(key.name()).stream()
-                    .filter(token -> token.isSession() ? setsPassword : command.revokesTokens())
-                    .forEach(token -> keys.add(new AccessEntry.Key(AccessEntry.Type.TOKEN, token.id())));
+            (command.revocation() == Revocation.ALL ? policy.tokensKnownTo(key.name()) : policy.tokensOf(key.name()))
+                    .stream()
+                            .filter(token -> token.isSession() ? setsPassword : command.revocation() != Revocation.NONE)
+                            .forEach(token -> keys.add(new AccessEntry.Key(AccessEntry.Type.TOKEN, token.id())));
         }
         if (action == Action.REGAIN) {
             Set<Subject> own = Set.of(Subject.user(key.name()), Subject.role(Role.ADMIN.toString()));
@@ -122,7 +125,7 @@ public final class AccessEdit {
         if (command.author().isPresent()) {
             requireSignedIn();
             requirePermitted(command.author().get());
-            requireAdministratorLeft(command.author().get().external());
+            requireAdministratorLeft(command.author().get());
         }
         // Roles that were added meanwhile may have filled the field.
         stored().ifPresent(put -> put.entry().requireStorable());
@@ -162,7 +165,12 @@ public final class AccessEdit {
             return deletes() && token.get().equals(key);
         }
         return switch (key.type()) {
-            case USER -> action == Action.ALTER && key.name().equals(name) && !User.setsRoles(put().entry());
+            case USER ->
+                action == Action.ALTER
+                        && key.name().equals(name)
+                        && !User.setsRoles(put().entry())
+                        && command.revocation() != Revocation.ALL
+                        && !setsFirstPassword();
             case TOKEN ->
                 (deletes() ? policy.token(key.name()) : Optional.of(AccessToken.of(command.change())))
                         .stream().allMatch(changed -> changed.owner().equals(name));
@@ -170,24 +178,46 @@ public final class AccessEdit {
         };
     }
 
-    /** Of the administrators who exist only at a provider or in a certificate, mq knows just the author. */
-    private void requireAdministratorLeft(Optional<Caller> external) {
+    private boolean setsFirstPassword() {
+        return User.of(command.change()).passwordHash().isPresent()
+                && policy.user(key.name()).flatMap(User::passwordHash).isEmpty();
+    }
+
+    /** Of the administrators who sign in at a provider or with a certificate, mq knows just the author. */
+    private void requireAdministratorLeft(Author author) {
+        Optional<Caller> external = author.external();
         if (!mayRemoveAdministrator(external)) {
             return;
         }
         Administrators before = new Administrators(policy.unsortedRules());
         Administrators after = new Administrators(rulesAfter());
-        boolean hadOne = external.isPresent() || policy.unsortedUsers().anyMatch(before::include);
+        boolean hadOne = external.isPresent() || canSignIn(before, policy::user, author);
         boolean hasOne =
                 external.filter(caller -> staysAdministrator(caller, after)).isPresent()
-                        || Stream.concat(policy.unsortedUsers().map(User::name), Stream.of(key.name()))
-                                .flatMap(name -> userAfter(name).stream())
-                                .anyMatch(after::include);
+                        || canSignIn(after, this::userAfter, author);
         if (hadOne && !hasOne) {
             throw BrokerException.of(
                     Reason.LAST_ADMINISTRATOR,
-                    "this would leave no user who may administer the cluster; first make another user an administrator whom the change does not affect");
+                    "this would leave no user who may administer the cluster; first make another user an administrator who has a password and whom the change does not affect");
         }
+    }
+
+    /**
+     * Returns whether an administrator has a password, the author's token, or an unrestricted token that never expires.
+     * Replicas share no clock that could tell whether any other token is still valid.
+     */
+    private boolean canSignIn(Administrators administrators, Function<String, Optional<User>> users, Author author) {
+        Optional<AccessEntry.Key> own = author.credential().map(AccessEntry::key);
+        return Stream.concat(policy.unsortedUsers().map(User::name), Stream.of(key.name()))
+                        .flatMap(name -> users.apply(name).stream())
+                        .anyMatch(user -> user.passwordHash().isPresent() && administrators.include(user))
+                || policy.unsortedTokens()
+                        .filter(token -> (token.limits().isEmpty()
+                                        && token.end().isEmpty())
+                                || own.equals(Optional.of(new AccessEntry.Key(AccessEntry.Type.TOKEN, token.id()))))
+                        .flatMap(token -> users.apply(token.owner()).stream()
+                                .map(user -> new Caller(user.name(), user.roles(), List.of(), token.providerRoles())))
+                        .anyMatch(caller -> administrators.include(caller, Optional.empty()));
     }
 
     private boolean mayRemoveAdministrator(Optional<Caller> external) {

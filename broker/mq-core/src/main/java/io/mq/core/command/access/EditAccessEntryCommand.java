@@ -23,7 +23,7 @@ import java.util.Set;
  * @param change the entry, or the fields to set
  * @param added the roles that a user gains
  * @param removed the roles that a user loses, or the fields that a quota loses
- * @param revokesTokens whether a user's API tokens are deleted
+ * @param revocation which of a user's API tokens are deleted
  * @param author empty for a change by mq itself, which may also leave no administrator
  */
 public record EditAccessEntryCommand(
@@ -31,7 +31,7 @@ public record EditAccessEntryCommand(
         AccessEntry change,
         Set<String> added,
         Set<String> removed,
-        boolean revokesTokens,
+        Revocation revocation,
         Optional<Author> author)
         implements Command<Boolean> {
 
@@ -51,13 +51,21 @@ public record EditAccessEntryCommand(
         REGAIN
     }
 
+    /** Stored by ordinal. */
+    public enum Revocation {
+        NONE,
+        /** The user's own tokens, and those that the user created for others. */
+        ALL,
+        OWN
+    }
+
     public EditAccessEntryCommand {
         added = Set.copyOf(added);
         removed = Set.copyOf(removed);
     }
 
     public static EditAccessEntryCommand of(Action action, AccessEntry entry) {
-        return new EditAccessEntryCommand(action, entry, Set.of(), Set.of(), false, Optional.empty());
+        return new EditAccessEntryCommand(action, entry, Set.of(), Set.of(), Revocation.NONE, Optional.empty());
     }
 
     public static EditAccessEntryCommand of(Action action, AccessEntry.Key key) {
@@ -65,15 +73,19 @@ public record EditAccessEntryCommand(
     }
 
     public static EditAccessEntryCommand alter(AccessEntry change, Set<String> added, Set<String> removed) {
-        return new EditAccessEntryCommand(Action.ALTER, change, added, removed, false, Optional.empty());
+        return new EditAccessEntryCommand(Action.ALTER, change, added, removed, Revocation.NONE, Optional.empty());
     }
 
     public EditAccessEntryCommand revokingTokens(boolean revokes) {
-        return new EditAccessEntryCommand(action, change, added, removed, revokes, author);
+        return revoking(revokes ? Revocation.ALL : Revocation.NONE);
+    }
+
+    public EditAccessEntryCommand revoking(Revocation tokens) {
+        return new EditAccessEntryCommand(action, change, added, removed, tokens, author);
     }
 
     public EditAccessEntryCommand by(Optional<Author> newAuthor) {
-        return new EditAccessEntryCommand(action, change, added, removed, revokesTokens, newAuthor);
+        return new EditAccessEntryCommand(action, change, added, removed, revocation, newAuthor);
     }
 
     public AccessEdit against(AccessPolicy policy) {
@@ -108,7 +120,7 @@ public record EditAccessEntryCommand(
         AccessKeys.put(out, change);
         Author.putNames(out, added);
         Author.putNames(out, removed);
-        out.addInt8((byte) (revokesTokens ? 1 : 0));
+        out.addInt8((byte) revocation.ordinal());
         Fields.put(out, author.stream().toList(), each -> each.pack(out));
     }
 
@@ -119,7 +131,7 @@ public record EditAccessEntryCommand(
                 AccessKeys.readEntry(source),
                 Author.readNames(source),
                 Author.readNames(source),
-                source.get() != 0,
+                Revocation.values()[source.get()],
                 Fields.list(source, Author::read).stream().findFirst());
     }
 }

@@ -52,13 +52,15 @@ public sealed interface AuthorizationHeader {
             throw refused("has no colon between user and password");
         }
         if (text.length() - (colon + 1) > Passwords.CHARS_MAX) {
-            throw refused("has a password of more than %d characters".formatted(Passwords.CHARS_MAX));
+            // Kafka's SASL PLAIN gets here too, so these errors name no header.
+            throw BrokerException.of(
+                    Reason.UNAUTHENTICATED, "the password has more than %d characters".formatted(Passwords.CHARS_MAX));
         }
         try {
-            String user = Subject.requireValidName("user", text.substring(0, colon));
+            String user = Subject.requireValidName("the user name", text.substring(0, colon));
             return new Basic(user, text.substring(colon + 1).toCharArray());
         } catch (BrokerException e) {
-            throw refused("contains an invalid user name");
+            throw BrokerException.of(Reason.UNAUTHENTICATED, e.getMessage());
         }
     }
 

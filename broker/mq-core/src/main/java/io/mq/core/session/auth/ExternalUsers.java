@@ -2,6 +2,7 @@ package io.mq.core.session.auth;
 
 import io.mq.core.error.BrokerException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -37,4 +38,9 @@ public interface ExternalUsers {
      * @throws BrokerException {@link io.mq.core.error.Reason#UNAUTHENTICATED}, with the reason for the rejection
      */
     CompletableFuture<Identity> verify(String token);
+
+    /** Returns the mq roles that an external role grants. The roles of an identity store need no mapping. */
+    default Set<String> rolesOf(String externalRole) {
+        return Set.of(externalRole);
+    }
 }
