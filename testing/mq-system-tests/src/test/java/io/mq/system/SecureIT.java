@@ -164,10 +164,10 @@ class SecureIT {
         }
     }
 
-    /** The only administrator that remains is one who has no credentials. */
+    /** The only administrator that remains is one whose password is forgotten. */
     private static void lockOutAdministrators(ServerProcess server, Login login) throws Exception {
         String rule = "{'effect':'%s',%s,'operations':['administer'],'resource':'cluster'}";
-        change(server, login, "POST", "access/users", "{'name':'absent'}");
+        change(server, login, "POST", "access/users", "{'name':'absent','password':'forgotten'}");
         change(server, login, "POST", "access/rules", rule.formatted("allow", "'user':'absent'"));
         change(server, login, "POST", "access/rules", rule.formatted("deny", "'role':'admin'"));
         assertThat(get(server, login, "/api/v1/access/users").statusCode()).isEqualTo(403);
