@@ -510,7 +510,10 @@ class ConsoleIT {
         api.call("POST", "access/tokens", Map.of("owner", "rosa", "label", "stolen"));
 
         browser.open("access/users").reload().press("Edit rosa").fill("New password", PASSWORD);
-        browser.keys(ENTER).sees("stolen of rosa, created").press("Revoke tokens").sees("Revoked the tokens of rosa");
+        browser.keys(ENTER)
+                .sees("stolen of rosa, created")
+                .press("Revoke tokens")
+                .sees("Revoked the tokens of rosa");
         assertThat(api.get("access/tokens").toString()).doesNotContain("stolen");
 
         browser.press("Edit root").fill("New password", PASSWORD).keys(ENTER).sees("Saved root");
