@@ -161,6 +161,21 @@ class OpenApiIT {
         call(204, "DELETE", schedule);
     }
 
+    /** The node has no provider. */
+    private void callSignIn(String signIn) throws IOException, InterruptedException {
+        String console = "\"redirectUri\":\"http://localhost/\"";
+        call(200, "GET", signIn);
+        call(403, "POST", signIn + "/begin", JSON, "{%s}".formatted(console));
+        call(
+                403,
+                "POST",
+                signIn + "/redeem",
+                JSON,
+                "{\"code\":\"c\",\"codeVerifier\":\"%s\",%s}".formatted("v".repeat(43), console));
+        call(403, "POST", signIn + "/renew", JSON, "{\"refreshToken\":\"r\"}");
+        call(403, "POST", signIn + "/end", JSON, "{%s}".formatted(console));
+    }
+
     private static void assertNoErrors(String target, ValidationReport report) {
         assertThat(report.getMessages().stream().filter(message -> message.getLevel() == Level.ERROR))
                 .as(target)
@@ -239,6 +254,7 @@ class OpenApiIT {
         call(200, "POST", "/api/v1/cluster/upgrade");
         String a = "/api/v1/access";
         call(200, "GET", a + "/me");
+        callSignIn(a + "/sign-in");
         call(201, "POST", a + "/users", JSON, "{\"name\":\"u\",\"password\":\"p\",\"roles\":[\"viewer\"]}");
         call(409, "POST", a + "/users", JSON, "{\"name\":\"u\"}");
         call(200, "PATCH", a + "/users/u", JSON, "{\"roles\":[]}");

@@ -668,11 +668,8 @@ class ConsoleIT {
 
         browser.press("Sign out").sees("Sign in to mq");
         assertThat(api.get("access/tokens").toString()).doesNotContain("\"vera\"");
-        signIn("root")
-                .press("Audit")
-                .sees("Refused 127.0.0.1 sign in")
-                .seesNo("Refused vera")
-                .check("access-audit");
+        signIn("root").press("Audit").sees("Refused vera 127.0.0.1 sign in").check("access-audit");
+        assertThat(browser.text()).containsOnlyOnce("Refused vera");
     }
 
     @Test
