@@ -85,6 +85,14 @@ class TieringTest {
         await().atMost(Duration.ofMinutes(1)).until(condition);
     }
 
+    /** Keeps advancing the clock, because the delay may begin after the problem has been reported. */
+    private void afterRetryDelay(Callable<Boolean> condition) {
+        eventually(() -> {
+            fixture.passNanoTime(Duration.ofSeconds(3));
+            return condition.call();
+        });
+    }
+
     private void upload() {
         setLocalRetention(LOCAL_RETENTION);
         eventually(() -> fixture.broker().tierStatus().pendingBytes() == 0);
@@ -411,10 +419,9 @@ class TieringTest {
         assertThat(fixture.broker().tierStatus().bytes()).isZero();
         assertThat(fixture.broker().status().corruptionCount()).isPositive();
 
-        fixture.passNanoTime(Duration.ofSeconds(30));
         fixture.passTime(LOCAL_RETENTION);
 
-        eventually(() -> localSegments().equals(List.of(files.get(0), files.get(3))));
+        afterRetryDelay(() -> localSegments().equals(List.of(files.get(0), files.get(3))));
         assertThat(objects()).hasSize(2);
         assertThat(snapshot().problems()).anyMatch(text -> text.contains("lacks messages"));
         fixture.close();
@@ -434,8 +441,7 @@ class TieringTest {
         fixture.set("mq.checkpoint.interval", "100ms").start();
         setLocalRetention(LOCAL_RETENTION);
         awaitProblem("cannot upload");
-        fixture.passNanoTime(Duration.ofSeconds(30));
-        eventually(() -> fixture.store().load().rows(Logs.TIERED).size() == 3);
+        afterRetryDelay(() -> fixture.store().load().rows(Logs.TIERED).size() == 3);
         fixture.close();
         disk.delete(first);
         fixture.start();
