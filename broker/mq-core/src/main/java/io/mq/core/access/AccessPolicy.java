@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -107,18 +108,17 @@ public final class AccessPolicy {
     }
 
     public List<AccessToken> tokensOf(String owner) {
-        return unsortedTokens()
-                .filter(token -> token.owner().equals(owner))
-                .sorted(TOKEN_ORDER)
-                .toList();
+        return sortedTokens(token -> token.owner().equals(owner));
     }
 
     /** Returns the tokens that a user owns or has created. Whoever stole the user's credentials may hold any of them. */
     public List<AccessToken> tokensKnownTo(String user) {
-        return unsortedTokens()
-                .filter(token -> token.owner().equals(user) || token.creator().equals(Optional.of(user)))
-                .sorted(TOKEN_ORDER)
-                .toList();
+        return sortedTokens(
+                token -> token.owner().equals(user) || token.creator().equals(Optional.of(user)));
+    }
+
+    private List<AccessToken> sortedTokens(Predicate<AccessToken> which) {
+        return unsortedTokens().filter(which).sorted(TOKEN_ORDER).toList();
     }
 
     public Stream<AccessToken> unsortedTokens() {

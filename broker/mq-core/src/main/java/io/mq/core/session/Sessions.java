@@ -259,14 +259,11 @@ public final class Sessions {
         return scram.check(attempt, address)
                 .thenApply(identity -> isOn() ? session(identity, address) : unrestricted)
                 .whenComplete((session, failure) -> {
-                    if (Failures.hasReason(failure, Reason.UNAUTHENTICATED)) {
-                        failed(Claim.ofUser(attempt.user(), policy), address, failure, scram.explain(attempt));
-                    } else if (failure != null) {
-                        failed(
-                                Claim.ofUser(attempt.user(), policy),
-                                address,
-                                failure,
-                                Failures.cause(failure).getMessage());
+                    if (failure != null) {
+                        String detail = Failures.hasReason(failure, Reason.UNAUTHENTICATED)
+                                ? scram.explain(attempt)
+                                : Failures.cause(failure).getMessage();
+                        failed(Claim.ofUser(attempt.user(), policy), address, failure, detail);
                     }
                 });
     }

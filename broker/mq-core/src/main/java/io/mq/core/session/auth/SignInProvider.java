@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Signs a browser in at an OpenID Connect provider, by the authorization code flow with PKCE (RFC 7636). The browser
- * keeps all state, so any node can serve any step. A {@code redirectUri} is the console's address; it is only passed on
+ * keeps all state, so any node can serve any step. A {@code redirectUri} is the console's address; it is only forwarded
  * to the provider, which compares it with the registered ones.
  *
  * <p><b>Threads:</b> thread-safe and non-blocking. Futures complete on any thread.
