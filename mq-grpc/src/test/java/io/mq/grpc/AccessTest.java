@@ -32,7 +32,7 @@ import io.mq.core.access.Subject;
 import io.mq.core.access.TestPasswords;
 import io.mq.core.access.User;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.auth.ConnectionLoginThrottle;
 import io.mq.proto.AbortTransactionRequest;

@@ -10,7 +10,7 @@ import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.User;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.grpc.auth.AuthInterceptor;
 import java.time.Instant;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.wire.StatusMapping;
 import io.mq.proto.AdminServiceGrpc;

@@ -2,7 +2,7 @@ package io.mq.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.kafka.metadata.TopicIds;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.mq.core.access.TestPasswords;
 import io.mq.core.access.User;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;

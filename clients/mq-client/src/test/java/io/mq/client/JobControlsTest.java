@@ -3,7 +3,7 @@ package io.mq.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.topic.DeduplicationId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -14,8 +14,8 @@ import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.config.StorageSettings;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.session.Audit;
 import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
@@ -129,7 +129,7 @@ public final class RealBroker {
                         topic,
                         1,
                         TopicConfig.DEFAULTS.with(
-                                TopicSetting.CLEANUP_POLICY, io.mq.core.message.CleanupPolicy.COMPACT))
+                                TopicSetting.CLEANUP_POLICY, io.mq.core.message.topic.CleanupPolicy.COMPACT))
                 .join();
     }
 

@@ -5,7 +5,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.message.Names;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateTable;

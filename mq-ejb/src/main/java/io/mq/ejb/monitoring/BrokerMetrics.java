@@ -3,7 +3,7 @@ package io.mq.ejb.monitoring;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.error.StartupReport;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.SignInMetrics;
 import io.mq.core.session.quota.Account;

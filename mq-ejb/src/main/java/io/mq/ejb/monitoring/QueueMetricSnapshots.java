@@ -1,6 +1,6 @@
 package io.mq.ejb.monitoring;
 
-import io.mq.core.message.DeliveryLimits;
+import io.mq.core.message.group.DeliveryLimits;
 import io.mq.core.queue.admin.QueueStatistics;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;

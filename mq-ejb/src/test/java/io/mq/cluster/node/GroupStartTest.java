@@ -13,7 +13,7 @@ import io.mq.core.cluster.ClusterDescription.Shard;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

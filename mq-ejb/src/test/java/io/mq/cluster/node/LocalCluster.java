@@ -20,7 +20,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.file.Disk;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.ejb.derby.TemplateCheckpointStore;
 import io.mq.ejb.monitoring.BrokerMetrics;
 import java.io.Closeable;

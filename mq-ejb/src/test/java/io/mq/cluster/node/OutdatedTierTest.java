@@ -6,7 +6,7 @@ import static io.mq.core.error.ExpectedErrors.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.broker.Broker;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -16,7 +16,7 @@ import io.mq.core.config.Configuration;
 import io.mq.core.error.Reason;
 import io.mq.core.file.NioDisk;
 import io.mq.core.file.PropertiesFile;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.offline.OfflineContext;
 import io.mq.ejb.derby.TemplateCheckpointStore;
 import io.mq.ejb.offline.RecoverTask;

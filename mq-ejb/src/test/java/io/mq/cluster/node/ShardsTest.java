@@ -25,7 +25,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.message.Due;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.queue.maintenance.PurgeOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;

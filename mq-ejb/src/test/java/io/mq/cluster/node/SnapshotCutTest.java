@@ -17,7 +17,7 @@ import io.mq.core.config.Configuration;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.NioDisk;
 import io.mq.core.journal.Journal;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.objectstore.StoreConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.tier.TierStatus;
 import io.mq.core.cluster.ClusterDescription.Replica;
 import io.mq.core.cluster.ClusterDescription.Role;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.mq.ejb.derby;
 
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.Deltas;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.table.StateDelta;

@@ -15,7 +15,7 @@ import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.config.Configuration;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -9,7 +9,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.CorruptFileException;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.table.StateImage;

@@ -13,7 +13,7 @@ import io.mq.core.delivery.SubscriberAssignment;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.session.Session;
 import io.mq.grpc.consume.OwnedPartitions.OwnedKey;
 import io.mq.grpc.flow.ConsumerCredit;

@@ -11,7 +11,7 @@ import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.session.Session;
 import io.mq.grpc.consume.OwnedPartitions.OwnedKey;
 import io.mq.grpc.wire.ConsumeMessages;

@@ -3,7 +3,7 @@ package io.mq.grpc.consume;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.proto.ConsumeCommit;
 import java.util.HashMap;
 import java.util.Map;

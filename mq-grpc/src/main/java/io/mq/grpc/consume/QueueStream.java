@@ -4,7 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Kind;
 import io.mq.core.message.Bounds;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.group.GroupSettings;
 import io.mq.core.queue.lease.LeasedBatch;
 import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.queue.lease.Membership;

@@ -6,7 +6,7 @@ import io.mq.core.broker.publish.ProducerOpenRequest;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.grpc.wire.RecordMessages;
 import io.mq.grpc.wire.StatusMapping;
 import io.mq.grpc.wire.Times;

@@ -5,7 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.broker.topic.TopicDescription;
 import io.mq.core.delivery.Subscription;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.session.PlanSession;
 import io.mq.core.session.Session;
 import io.mq.grpc.auth.AuthInterceptor;

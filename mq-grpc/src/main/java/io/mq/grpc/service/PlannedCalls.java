@@ -4,7 +4,7 @@ import io.mq.core.broker.group.IdleGroup;
 import io.mq.core.broker.group.TopicSeekResult;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.plan.Confirmation;
 import io.mq.core.plan.Planned;
 import io.mq.core.queue.admin.FailureFilter;

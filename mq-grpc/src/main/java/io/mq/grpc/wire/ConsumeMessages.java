@@ -11,7 +11,7 @@ import io.mq.core.delivery.SubscriberAssignment;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.session.Session;
 import io.mq.proto.AckMode;
 import io.mq.proto.Assigned;

@@ -6,7 +6,7 @@ import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.Names;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueuedRecord;
 import io.mq.core.queue.lease.LeaseTerms;
 import io.mq.core.queue.lease.LeasedMessage;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.mq.core.command.CommandSamples;
-import io.mq.core.message.GroupChange;
-import io.mq.core.message.GroupPause;
-import io.mq.core.message.GroupSetting;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.group.GroupChange;
+import io.mq.core.message.group.GroupPause;
+import io.mq.core.message.group.GroupSetting;
+import io.mq.core.message.group.GroupSettings;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

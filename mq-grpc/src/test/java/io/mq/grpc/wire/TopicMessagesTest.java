@@ -2,9 +2,9 @@ package io.mq.grpc.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicConfigs;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicConfigs;
+import io.mq.core.message.topic.TopicSetting;
 import org.junit.jupiter.api.Test;
 
 class TopicMessagesTest {

@@ -1,7 +1,7 @@
 package io.mq.kafka.admin;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.kafka.api.Call;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

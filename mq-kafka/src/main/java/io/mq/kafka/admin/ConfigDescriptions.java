@@ -3,7 +3,7 @@ package io.mq.kafka.admin;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.KafkaSettings;
 import io.mq.core.config.Setting;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.kafka.admin.TopicConfigs.Value;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.metadata.Brokers;

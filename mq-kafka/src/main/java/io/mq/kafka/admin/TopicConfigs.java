@@ -4,11 +4,11 @@ import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_COMPACT;
 import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_DELETE;
 
 import io.mq.core.broker.topic.TopicDefaults;
-import io.mq.core.message.CleanupPolicy;
-import io.mq.core.message.KafkaTopicConfig;
 import io.mq.core.message.Names;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.CleanupPolicy;
+import io.mq.core.message.topic.KafkaTopicConfig;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.kafka.api.ClientText;
 import io.mq.kafka.record.RecordSettings;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.mq.core.broker.topic.Topics;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;

@@ -1,7 +1,7 @@
 package io.mq.kafka.group;
 
 import io.mq.core.broker.topic.Topics;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.kafka.metadata.TopicIds;
 import java.nio.ByteBuffer;
 import java.util.List;

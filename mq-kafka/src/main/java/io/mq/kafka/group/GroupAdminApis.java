@@ -3,7 +3,7 @@ package io.mq.kafka.group;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.delivery.MemberDescription;
-import io.mq.core.message.KafkaGroupId;
+import io.mq.core.message.group.KafkaGroupId;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;

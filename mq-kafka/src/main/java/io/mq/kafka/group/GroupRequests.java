@@ -5,7 +5,7 @@ import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.message.KafkaGroupId;
+import io.mq.core.message.group.KafkaGroupId;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.kafka.api.Call;
 import io.mq.kafka.api.KafkaErrors;

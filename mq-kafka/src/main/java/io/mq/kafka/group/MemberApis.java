@@ -3,7 +3,7 @@ package io.mq.kafka.group;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.message.KafkaGroupId;
+import io.mq.core.message.group.KafkaGroupId;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.kafka.api.Api;
 import io.mq.kafka.api.Call;

@@ -2,9 +2,9 @@ package io.mq.kafka.group;
 
 import io.mq.core.broker.group.KafkaGroups;
 import io.mq.core.command.kafka.CoordinatorEpoch;
-import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.group.KafkaGroupId;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.session.KafkaGroupSession;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.kafka.KafkaOffset;

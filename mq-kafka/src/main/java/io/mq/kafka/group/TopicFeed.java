@@ -1,6 +1,6 @@
 package io.mq.kafka.group;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.kafka.metadata.TopicIds;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.mq.kafka.metadata;
 
 import io.mq.core.broker.topic.Topics;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 

@@ -3,7 +3,7 @@ package io.mq.kafka.produce;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.kafka.LedPartition;
 import io.mq.core.delivery.StartPosition;
-import io.mq.core.message.CleanupPolicy;
+import io.mq.core.message.topic.CleanupPolicy;
 import io.mq.core.queue.maintenance.PurgeOptions;
 import io.mq.core.session.KafkaRecordSession;
 import io.mq.kafka.api.Api;

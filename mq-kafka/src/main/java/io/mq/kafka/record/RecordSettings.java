@@ -1,8 +1,8 @@
 package io.mq.kafka.record;
 
-import io.mq.core.message.KafkaTopicConfig;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.KafkaTopicConfig;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicSetting;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.record.TimestampType;
 

@@ -2,7 +2,7 @@ package io.mq.kafka.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.metadata.TopicIds;
 import java.util.LinkedHashMap;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.TestCertificates;
 import io.mq.kafka.TestKafka;

@@ -8,7 +8,7 @@ import io.mq.core.access.AccessRule;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
 import io.mq.core.broker.BrokerFixture;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.kafka.TestKafka;
 import io.mq.kafka.TestUsers;
 import java.time.Duration;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
-import io.mq.core.message.KafkaGroupId;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.group.KafkaGroupId;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.kafka.KafkaGroupState;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;

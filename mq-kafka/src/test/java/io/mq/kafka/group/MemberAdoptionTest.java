@@ -8,7 +8,7 @@ import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.config.KafkaSettings;
 import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.delivery.MemberDescription.Origin;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.kafka.TestKafka;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static io.mq.core.error.ExpectedErrors.slowNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.ScramClient;
 import io.mq.kafka.TestKafka;

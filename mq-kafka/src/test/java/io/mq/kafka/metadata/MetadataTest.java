@@ -2,8 +2,8 @@ package io.mq.kafka.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.kafka.TestKafka;
 import java.io.IOException;
 import java.util.Arrays;

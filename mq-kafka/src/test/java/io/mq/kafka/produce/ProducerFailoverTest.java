@@ -4,7 +4,7 @@ import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.kafka.TestKafka;
 import io.mq.kafka.TestKafkaCluster;
 import java.nio.file.Path;

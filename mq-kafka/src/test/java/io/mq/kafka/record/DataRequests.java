@@ -2,9 +2,9 @@ package io.mq.kafka.record;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.mq.core.message.KafkaTopicConfig;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.KafkaTopicConfig;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@ package io.mq.web.grizzly;
 
 import io.mq.batch.Record;
 import io.mq.core.broker.publish.PublishRequest;
-import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
+import io.mq.core.message.topic.DeduplicationId;
 import io.mq.web.filter.FrontFilter;
 import io.mq.web.representation.MessageJson.PublishMessage;
 import io.mq.web.request.BasePaths;

@@ -4,7 +4,7 @@ import io.mq.batch.MessageLine;
 import io.mq.batch.Record;
 import io.mq.core.broker.publish.BulkPublish;
 import io.mq.core.broker.publish.Published;
-import io.mq.core.message.Expiry;
+import io.mq.core.message.topic.Expiry;
 import io.mq.web.request.Field;
 import java.util.List;
 import java.util.OptionalInt;

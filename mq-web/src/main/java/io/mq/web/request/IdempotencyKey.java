@@ -1,7 +1,7 @@
 package io.mq.web.request;
 
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.topic.DeduplicationId;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

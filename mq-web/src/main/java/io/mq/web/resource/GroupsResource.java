@@ -3,7 +3,7 @@ package io.mq.web.resource;
 import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.broker.group.TopicSeekResult;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.GroupRecord;
+import io.mq.core.message.group.GroupRecord;
 import io.mq.core.overview.GroupSample;
 import io.mq.core.plan.Confirmation;
 import io.mq.core.plan.Planned;

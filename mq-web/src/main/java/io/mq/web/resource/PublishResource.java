@@ -4,7 +4,7 @@ import io.mq.batch.Record;
 import io.mq.core.broker.publish.BulkPublish;
 import io.mq.core.broker.publish.Durability;
 import io.mq.core.broker.publish.PublishRequest;
-import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.topic.DeduplicationId;
 import io.mq.core.session.Session;
 import io.mq.web.representation.BulkJson.BatchAcknowledged;
 import io.mq.web.representation.BulkJson.Lines;

@@ -2,11 +2,11 @@ package io.mq.web.representation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.GroupChange;
-import io.mq.core.message.GroupSetting;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.TaggedSetting;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.group.GroupChange;
+import io.mq.core.message.group.GroupSetting;
+import io.mq.core.message.group.GroupSettings;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.web.representation.GroupJson.GroupConfig;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;

@@ -2,10 +2,10 @@ package io.mq.web.representation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.CleanupPolicy;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicConfigs;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.CleanupPolicy;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicConfigs;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.web.representation.TopicJson.TopicSettings;
 import java.time.Duration;
 import java.util.Optional;

@@ -8,7 +8,7 @@ import io.mq.client.Message;
 import io.mq.client.MqClient;
 import io.mq.client.Producer;
 import io.mq.client.Published;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.mq.cluster.node;
 
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.storage.SegmentLog;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.mq.core.checkpoint.SnapshotPiece;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.journal.RaftLog.Replica;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.SegmentFile;
 import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.mq.core.access;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.Names;
+import io.mq.core.message.group.KafkaGroupId;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumSet;

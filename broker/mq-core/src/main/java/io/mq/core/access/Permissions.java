@@ -1,8 +1,8 @@
 package io.mq.core.access;
 
 import io.mq.core.access.Resource.Kind;
-import io.mq.core.message.KafkaGroupId;
 import io.mq.core.message.Names;
+import io.mq.core.message.group.KafkaGroupId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

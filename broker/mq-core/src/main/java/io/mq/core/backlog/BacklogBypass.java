@@ -6,7 +6,7 @@ import io.mq.core.command.queue.LeaseCommand.Arrival;
 import io.mq.core.command.queue.LeaseCommand.Choice;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.mq.core.backlog;
 
 import io.mq.core.message.Packer;
-import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.group.RetryPolicy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.mq.core.backlog;
 
-import io.mq.core.message.Expiry;
 import io.mq.core.message.Place;
+import io.mq.core.message.topic.Expiry;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 

@@ -4,7 +4,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.LeaseCommand.Choice;
 import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

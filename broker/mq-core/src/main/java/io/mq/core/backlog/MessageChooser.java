@@ -3,7 +3,7 @@ package io.mq.core.backlog;
 import io.mq.core.command.queue.LeaseCommand.Choice;
 import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

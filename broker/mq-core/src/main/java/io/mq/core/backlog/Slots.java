@@ -1,9 +1,9 @@
 package io.mq.core.backlog;
 
 import io.mq.core.message.EncryptedText;
-import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.topic.Expiry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -9,7 +9,7 @@ import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

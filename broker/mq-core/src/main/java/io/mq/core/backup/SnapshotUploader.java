@@ -3,7 +3,7 @@ package io.mq.core.backup;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.DiskFile;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.storage.LogState;

@@ -15,7 +15,7 @@ import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Place;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.overview.Gauges;
 import io.mq.core.overview.Gauges.GroupReading;
 import io.mq.core.overview.Gauges.PartitionReading;

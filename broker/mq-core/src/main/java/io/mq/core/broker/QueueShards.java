@@ -22,7 +22,7 @@ import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.Outages;
 import io.mq.core.queue.context.PendingAppends;
 import io.mq.core.queue.context.QueueHost;

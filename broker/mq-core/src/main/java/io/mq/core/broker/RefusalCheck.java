@@ -6,7 +6,7 @@ import io.mq.core.cluster.Leadership;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

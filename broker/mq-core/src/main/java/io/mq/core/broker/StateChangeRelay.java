@@ -6,7 +6,7 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.lease.Dispatchers;
 import io.mq.core.state.StateView;
 import io.mq.core.state.part.StateListener;

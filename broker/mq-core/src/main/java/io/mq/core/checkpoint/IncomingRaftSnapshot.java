@@ -4,7 +4,7 @@ import io.mq.core.file.CheckedFile;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.log.SegmentName;

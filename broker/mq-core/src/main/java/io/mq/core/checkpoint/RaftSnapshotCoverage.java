@@ -3,7 +3,7 @@ package io.mq.core.checkpoint;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.state.log.LogGap;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.log.SegmentName;

@@ -1,8 +1,8 @@
 package io.mq.core.command;
 
 import io.mq.batch.RecordBatch;
-import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.topic.DeduplicationId;
 import java.util.Optional;
 import java.util.OptionalLong;
 

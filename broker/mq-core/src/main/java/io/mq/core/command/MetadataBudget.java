@@ -3,9 +3,9 @@ package io.mq.core.command;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
 import io.mq.core.message.Claim;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Schedule;
+import io.mq.core.message.group.GroupSettings;
+import io.mq.core.message.schedule.Schedule;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 

@@ -1,6 +1,6 @@
 package io.mq.core.config;
 
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,6 @@
 package io.mq.core.deletion;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.Optional;
 
 /**

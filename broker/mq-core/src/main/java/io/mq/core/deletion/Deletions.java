@@ -1,6 +1,6 @@
 package io.mq.core.deletion;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.task.Action;
 import java.io.IOException;
 import java.lang.System.Logger;

@@ -1,6 +1,6 @@
 package io.mq.core.delivery;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 
 /** Receives delivery events for metrics. Implementations must be thread-safe and must not block. */
 public interface DeliveryListener {

@@ -2,7 +2,7 @@ package io.mq.core.delivery;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.storage.segment.LogSlice;
 import java.nio.ByteBuffer;
 

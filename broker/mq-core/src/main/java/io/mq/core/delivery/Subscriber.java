@@ -2,7 +2,7 @@ package io.mq.core.delivery;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 

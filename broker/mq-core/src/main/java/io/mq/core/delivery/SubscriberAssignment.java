@@ -1,7 +1,7 @@
 package io.mq.core.delivery;
 
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.List;
 
 /** The assignment of one partition to one subscriber. */

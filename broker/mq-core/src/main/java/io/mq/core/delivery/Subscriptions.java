@@ -6,7 +6,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.read.ReadResult;
 import io.mq.core.state.StateView;
 import io.mq.core.state.group.GroupOffset;

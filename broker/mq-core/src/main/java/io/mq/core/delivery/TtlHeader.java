@@ -1,7 +1,7 @@
 package io.mq.core.delivery;
 
 import io.mq.batch.Record;
-import io.mq.core.message.Expiry;
+import io.mq.core.message.topic.Expiry;
 import java.nio.ByteBuffer;
 
 /**

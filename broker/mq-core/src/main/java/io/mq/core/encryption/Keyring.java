@@ -5,7 +5,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
-import io.mq.core.message.TopicKey;
+import io.mq.core.message.topic.TopicKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -11,10 +11,10 @@ import java.util.TreeMap;
  * The declared settings of topics or of groups, and the encoding of their values: the number of values, and then the
  * tag and value of each, by ascending tag. A reset is the negated tag, without a value.
  */
-final class TaggedFields<S extends TaggedSetting<?>> {
+public final class TaggedFields<S extends TaggedSetting<?>> {
 
     /** Stands in a change for the value of a setting that it resets. */
-    enum Marker {
+    public enum Marker {
         RESET
     }
 
@@ -23,22 +23,22 @@ final class TaggedFields<S extends TaggedSetting<?>> {
     /** Modified only while the class that declares the settings is initialized. */
     private final Map<Integer, S> byTag = new LinkedHashMap<>();
 
-    TaggedFields(String subject) {
+    public TaggedFields(String subject) {
         this.subject = subject;
     }
 
-    <D extends S> D declare(D setting) {
+    public <D extends S> D declare(D setting) {
         if (byTag.putIfAbsent(setting.tag(), setting) != null) {
             throw new AssertionError("two %s settings have the tag %d".formatted(subject, setting.tag()));
         }
         return setting;
     }
 
-    List<S> all() {
+    public List<S> all() {
         return List.copyOf(byTag.values());
     }
 
-    S of(int tag) {
+    public S of(int tag) {
         S setting = byTag.get(tag);
         if (setting == null) {
             throw new IllegalArgumentException(
@@ -47,7 +47,7 @@ final class TaggedFields<S extends TaggedSetting<?>> {
         return setting;
     }
 
-    void pack(Packer out, SortedMap<Integer, Object> values) {
+    public void pack(Packer out, SortedMap<Integer, Object> values) {
         out.add(values.size());
         values.forEach((tag, value) -> {
             if (value == Marker.RESET) {
@@ -59,7 +59,7 @@ final class TaggedFields<S extends TaggedSetting<?>> {
     }
 
     /** Reads the values. An unknown tag is an error, because a replica that skipped it would diverge. */
-    SortedMap<Integer, Object> unpack(Unpacker in) {
+    public SortedMap<Integer, Object> unpack(Unpacker in) {
         SortedMap<Integer, Object> values = new TreeMap<>();
         for (int rest = in.nextInt(); rest > 0; rest--) {
             int tag = in.nextInt();
@@ -69,7 +69,7 @@ final class TaggedFields<S extends TaggedSetting<?>> {
         return values;
     }
 
-    String describe(SortedMap<Integer, Object> values) {
+    public String describe(SortedMap<Integer, Object> values) {
         StringJoiner text = new StringJoiner(", ", "[", "]");
         values.forEach((tag, value) -> text.add(of(tag).name() + "=" + value));
         return text.toString();

@@ -10,21 +10,22 @@ import java.util.function.UnaryOperator;
  * A setting that is stored as a tagged field. The tag identifies the setting in stored data, so it is never changed or
  * reused.
  */
-public abstract sealed class TaggedSetting<T> permits TopicSetting, GroupSetting {
+public abstract class TaggedSetting<T> {
 
-    record Encoding<V>(Class<V> type, BiConsumer<Packer, V> writer, Function<Unpacker, V> reader) {
+    public record Encoding<V>(Class<V> type, BiConsumer<Packer, V> writer, Function<Unpacker, V> reader) {
 
-        static <E extends Enum<E>> Encoding<E> ofEnum(Class<E> type) {
+        public static <E extends Enum<E>> Encoding<E> ofEnum(Class<E> type) {
             return new Encoding<>(type, Packer::add, in -> in.nextOf(type.getEnumConstants()));
         }
     }
 
-    static final Encoding<Duration> DURATION = new Encoding<>(Duration.class, Packer::add, Unpacker::nextDuration);
-    static final Encoding<Long> LONG = new Encoding<>(Long.class, Packer::add, Unpacker::nextLong);
-    static final Encoding<Integer> INT = new Encoding<>(Integer.class, Packer::add, Unpacker::nextInt);
-    static final Encoding<Boolean> FLAG = new Encoding<>(Boolean.class, Packer::add, Unpacker::nextFlag);
-    static final Encoding<String> TEXT = new Encoding<>(String.class, Packer::add, Unpacker::nextText);
-    static final Encoding<Double> DOUBLE = new Encoding<>(
+    public static final Encoding<Duration> DURATION =
+            new Encoding<>(Duration.class, Packer::add, Unpacker::nextDuration);
+    public static final Encoding<Long> LONG = new Encoding<>(Long.class, Packer::add, Unpacker::nextLong);
+    public static final Encoding<Integer> INT = new Encoding<>(Integer.class, Packer::add, Unpacker::nextInt);
+    public static final Encoding<Boolean> FLAG = new Encoding<>(Boolean.class, Packer::add, Unpacker::nextFlag);
+    public static final Encoding<String> TEXT = new Encoding<>(String.class, Packer::add, Unpacker::nextText);
+    public static final Encoding<Double> DOUBLE = new Encoding<>(
             Double.class,
             (out, number) -> out.add(Double.doubleToLongBits(number)),
             in -> Double.longBitsToDouble(in.nextLong()));
@@ -37,7 +38,7 @@ public abstract sealed class TaggedSetting<T> permits TopicSetting, GroupSetting
     private final UnaryOperator<T> check;
 
     /** @param check throws for an invalid value, and returns a valid one as it would be read back from storage */
-    TaggedSetting(int tag, int level, String name, Encoding<T> encoding, UnaryOperator<T> check) {
+    protected TaggedSetting(int tag, int level, String name, Encoding<T> encoding, UnaryOperator<T> check) {
         this.tag = tag;
         this.level = level;
         this.name = name;
@@ -46,7 +47,7 @@ public abstract sealed class TaggedSetting<T> permits TopicSetting, GroupSetting
         this.check = check;
     }
 
-    int tag() {
+    public int tag() {
         return tag;
     }
 
@@ -69,11 +70,11 @@ public abstract sealed class TaggedSetting<T> permits TopicSetting, GroupSetting
         return encoding.type();
     }
 
-    T checked(Object value) {
+    public T checked(Object value) {
         return check.apply(cast(value));
     }
 
-    T cast(Object value) {
+    public T cast(Object value) {
         return type().cast(value);
     }
 

@@ -1,2 +1,2 @@
-/** Value types for topics, partitions, consumer groups and their settings, and the rules for their names. */
+/** Identifiers, names, bounds and the compact encoding that all parts of the broker share. */
 package io.mq.core.message;

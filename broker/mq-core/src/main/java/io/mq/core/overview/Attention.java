@@ -2,7 +2,7 @@ package io.mq.core.overview;
 
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.GroupPause;
+import io.mq.core.message.group.GroupPause;
 import io.mq.core.overview.Concern.Kind;
 import io.mq.core.overview.Concern.Severity;
 import io.mq.core.overview.Concern.Subject;

@@ -1,9 +1,9 @@
 package io.mq.core.overview;
 
 import io.mq.core.cluster.ClusterDescription;
-import io.mq.core.message.DeliveryLimits;
-import io.mq.core.message.GroupRecord;
-import io.mq.core.message.Topic;
+import io.mq.core.message.group.DeliveryLimits;
+import io.mq.core.message.group.GroupRecord;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.admin.QueueStatistics;
 import java.util.List;
 import java.util.Map;

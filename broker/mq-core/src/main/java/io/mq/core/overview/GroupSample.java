@@ -1,8 +1,8 @@
 package io.mq.core.overview;
 
-import io.mq.core.message.DeliveryLimits;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.GroupRecord;
+import io.mq.core.message.group.DeliveryLimits;
+import io.mq.core.message.group.GroupRecord;
 import io.mq.core.queue.admin.QueueStatistics;
 import java.util.List;
 import java.util.Map;

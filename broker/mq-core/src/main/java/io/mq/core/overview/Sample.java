@@ -2,7 +2,7 @@ package io.mq.core.overview;
 
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

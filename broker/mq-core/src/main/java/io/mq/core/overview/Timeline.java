@@ -1,6 +1,6 @@
 package io.mq.core.overview;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

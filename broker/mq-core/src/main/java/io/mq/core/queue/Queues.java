@@ -11,7 +11,7 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.admin.QueueOperations;
 import io.mq.core.queue.admin.QueueStatistics;
 import io.mq.core.queue.context.DamageReport;

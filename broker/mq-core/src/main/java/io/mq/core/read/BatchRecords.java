@@ -9,7 +9,7 @@ import io.mq.batch.RecordCodec;
 import io.mq.batch.RecordCursor;
 import io.mq.batch.SparseBatchBuilder;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;

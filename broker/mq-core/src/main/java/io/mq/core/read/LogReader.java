@@ -4,7 +4,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;
 import io.mq.core.storage.cache.SegmentNotCachedException;

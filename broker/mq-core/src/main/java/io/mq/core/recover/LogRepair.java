@@ -5,7 +5,7 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.segment.SegmentSalvage;
 import io.mq.core.storage.segment.SegmentVersion;

@@ -7,7 +7,7 @@ import io.mq.core.backup.SnapshotSummary;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;

@@ -1,6 +1,6 @@
 package io.mq.core.recover;
 
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.mq.core.recover;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.SideLogKind;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.access.AccessState;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;

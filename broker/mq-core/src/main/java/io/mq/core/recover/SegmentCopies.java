@@ -5,7 +5,7 @@ import io.mq.core.backup.Manifest;
 import io.mq.core.broker.tier.TierObjects;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.storage.segment.SegmentSalvage;
 import io.mq.core.storage.segment.SegmentVersion;

@@ -13,7 +13,7 @@ import io.mq.core.file.CorruptFileException;
 import io.mq.core.journal.JournalInspection;
 import io.mq.core.journal.JournalSalvage;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;

@@ -2,8 +2,8 @@ package io.mq.core.recover;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.transaction.TransactionParts;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.group.GroupSettings;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.transaction.TransactionRow;

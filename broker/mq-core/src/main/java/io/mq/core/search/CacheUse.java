@@ -1,6 +1,6 @@
 package io.mq.core.search;
 
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.mq.core.search;
 
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Packer;
-import io.mq.core.message.Topic;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.topic.Topic;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.read.BackwardReader;
 import io.mq.core.read.BatchRecords;
 import io.mq.core.read.LargeBatches;

@@ -7,7 +7,7 @@ import io.mq.core.delivery.DeliveryFilter;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.read.BatchRecords;
 import io.mq.core.read.OffsetRecord;
 import io.mq.core.read.ReadResult;

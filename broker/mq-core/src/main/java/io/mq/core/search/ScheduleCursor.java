@@ -4,7 +4,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -6,7 +6,7 @@ import io.mq.core.broker.Broker;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.command.topic.CreateTopicCommand.Created;
 import io.mq.core.error.Failures;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

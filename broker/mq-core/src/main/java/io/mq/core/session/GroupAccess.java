@@ -13,7 +13,7 @@ import io.mq.core.broker.group.GroupDescription;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.group.GroupSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -8,7 +8,7 @@ import io.mq.core.broker.group.KafkaRetention;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.mq.core.command.kafka.SetOffsetsCommand.Offset;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.session.Audit.Outcome;
 import io.mq.core.state.kafka.KafkaOffset;
 import java.util.Collection;

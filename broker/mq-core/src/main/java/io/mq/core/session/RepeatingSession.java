@@ -12,7 +12,7 @@ import io.mq.core.broker.schedule.ScheduleRequest;
 import io.mq.core.broker.schedule.Schedules;
 import io.mq.core.broker.topic.Page;
 import io.mq.core.message.Names;
-import io.mq.core.message.ScheduleOwner;
+import io.mq.core.message.schedule.ScheduleOwner;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;

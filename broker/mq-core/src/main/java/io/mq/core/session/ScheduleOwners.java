@@ -10,7 +10,7 @@ import io.mq.core.access.SignIn;
 import io.mq.core.broker.schedule.OwnerAccess;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.ScheduleOwner;
+import io.mq.core.message.schedule.ScheduleOwner;
 import io.mq.core.session.auth.ForwardedCaller;
 import io.mq.core.session.auth.Identity;
 import io.mq.core.session.quota.Accounts;

@@ -7,7 +7,7 @@ import io.mq.core.command.log.AppendCommand.Appended;
 import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.transaction.TransactionResult;
 import io.mq.core.command.transaction.TransactionResult.CommittedBatch;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StatePart;

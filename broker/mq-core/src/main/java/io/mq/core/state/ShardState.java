@@ -8,7 +8,7 @@ import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.access.AccessState;
 import io.mq.core.state.compaction.CompactionRules;
 import io.mq.core.state.compaction.Compactions;

@@ -22,7 +22,7 @@ import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Place;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.deduplication.RememberedId;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.part.CommandHandlers;

@@ -1,7 +1,7 @@
 package io.mq.core.storage;
 
 import io.mq.core.file.CorruptFileException;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.cache.SegmentCache;
 import io.mq.core.storage.segment.LogCursor;
 import io.mq.core.storage.segment.LogSegment;

@@ -1,7 +1,7 @@
 package io.mq.core.storage;
 
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.segment.LogSegment;
 import java.io.IOException;
 import java.nio.file.Path;

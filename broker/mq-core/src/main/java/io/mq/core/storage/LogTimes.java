@@ -1,6 +1,6 @@
 package io.mq.core.storage;
 
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.cache.SegmentNotCachedException;
 import io.mq.core.storage.segment.LogSegment;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.mq.core.storage;
 
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.segment.LogSegment;
 import io.mq.core.task.Action;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.mq.core.file.DirectWriter;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.memory.ReadPool;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.cache.LogTail;
 import io.mq.core.storage.cache.SegmentNotCachedException;
 import io.mq.core.storage.segment.LogCursor;

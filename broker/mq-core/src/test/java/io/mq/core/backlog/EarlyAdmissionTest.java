@@ -15,7 +15,7 @@ import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

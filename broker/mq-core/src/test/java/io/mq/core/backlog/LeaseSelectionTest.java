@@ -11,7 +11,7 @@ import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

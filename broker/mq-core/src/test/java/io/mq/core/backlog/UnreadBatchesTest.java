@@ -9,7 +9,7 @@ import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.state.QueueCommandMix;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

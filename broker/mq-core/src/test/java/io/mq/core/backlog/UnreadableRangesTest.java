@@ -13,7 +13,7 @@ import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

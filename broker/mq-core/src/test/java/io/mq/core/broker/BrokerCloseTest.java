@@ -15,7 +15,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.error.StartupException;
 import io.mq.core.file.GatedDisk;
 import io.mq.core.file.NioDisk;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.file.Disk;
 import io.mq.core.file.NioDisk;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoreConfig;
 import io.mq.core.state.part.FeatureLevel;

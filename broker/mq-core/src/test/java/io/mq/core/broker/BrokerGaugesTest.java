@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.delivery.StartPosition;
-import io.mq.core.message.GroupChange;
-import io.mq.core.message.GroupRecord;
+import io.mq.core.message.group.GroupChange;
+import io.mq.core.message.group.GroupRecord;
 import io.mq.core.overview.GroupSample;
 import java.io.IOException;
 import java.nio.file.Path;

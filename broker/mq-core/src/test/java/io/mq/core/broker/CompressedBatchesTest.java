@@ -11,7 +11,7 @@ import io.mq.batch.Records;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.topic.Catalog;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -22,7 +22,7 @@ import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.error.StartupException;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;

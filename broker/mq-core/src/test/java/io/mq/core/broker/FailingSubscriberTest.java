@@ -14,7 +14,7 @@ import io.mq.core.delivery.MessageSubscriber;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,7 @@ import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.store.RetentionHoldState;
 import java.io.IOException;
 import java.nio.file.Path;

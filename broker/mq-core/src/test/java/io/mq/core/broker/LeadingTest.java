@@ -9,7 +9,7 @@ import io.mq.core.delivery.Delivery;
 import io.mq.core.delivery.MessageSubscriber;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

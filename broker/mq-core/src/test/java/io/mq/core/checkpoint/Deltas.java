@@ -2,8 +2,8 @@ package io.mq.core.checkpoint;
 
 import io.mq.core.command.LogPosition;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.log.Logs;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
-import io.mq.core.message.TopicKey;
+import io.mq.core.message.topic.TopicKey;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

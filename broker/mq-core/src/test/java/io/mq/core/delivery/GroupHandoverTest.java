@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.Seeds;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.mq.core.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

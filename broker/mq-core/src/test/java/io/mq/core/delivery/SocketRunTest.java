@@ -3,8 +3,8 @@ package io.mq.core.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.command.group.ConfigureGroupCommand;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Topic;
+import io.mq.core.message.group.GroupSettings;
+import io.mq.core.message.topic.Topic;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Seeds;
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

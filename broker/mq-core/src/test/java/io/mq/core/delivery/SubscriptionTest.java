@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.error.StartupException;
 import io.mq.core.file.NioDisk;
-import io.mq.core.message.TopicKey;
+import io.mq.core.message.topic.TopicKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.mq.core.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.DeliveryLimits;
-import io.mq.core.message.GroupPause;
-import io.mq.core.message.GroupRecord;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.group.DeliveryLimits;
+import io.mq.core.message.group.GroupPause;
+import io.mq.core.message.group.GroupRecord;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.overview.Gauges.GroupReading;
 import io.mq.core.overview.Gauges.PartitionReading;
 import io.mq.core.overview.Gauges.TopicReading;

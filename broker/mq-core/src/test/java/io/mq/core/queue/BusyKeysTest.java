@@ -10,7 +10,7 @@ import io.mq.batch.Record.Header;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.queue.admin.Listing;
 import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.lease.LeasedBatch;

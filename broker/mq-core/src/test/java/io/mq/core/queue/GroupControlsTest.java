@@ -9,7 +9,7 @@ import io.mq.core.broker.group.GroupConfigurer;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.GroupChange;
+import io.mq.core.message.group.GroupChange;
 import io.mq.core.queue.lease.LeasedBatch;
 import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.queue.lease.WorkRequest;

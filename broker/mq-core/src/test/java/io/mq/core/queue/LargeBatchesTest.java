@@ -19,7 +19,7 @@ import io.mq.core.delivery.Subscription;
 import io.mq.core.filter.Filter;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
-import io.mq.core.message.Expiry;
+import io.mq.core.message.topic.Expiry;
 import io.mq.core.queue.lease.LeasedMessage;
 import io.mq.core.queue.settle.Settlement.Action;
 import io.mq.core.search.Criteria;

@@ -11,7 +11,7 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.queue.PageKey;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.mq.batch.Record.Header;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
-import io.mq.core.message.RetryPolicy.AfterLastAttempt;
+import io.mq.core.message.group.RetryPolicy.AfterLastAttempt;
 import io.mq.core.queue.admin.Cancellation;
 import io.mq.core.queue.admin.Explanation;
 import io.mq.core.queue.admin.IdentifiedMessage;

@@ -12,7 +12,7 @@ import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.queue.admin.Listing;
 import io.mq.core.queue.context.Intake;
 import io.mq.core.queue.lease.LeasedBatch;

@@ -14,7 +14,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.admin.RedriveRequest;
 import io.mq.core.queue.lease.LeasedMessage;

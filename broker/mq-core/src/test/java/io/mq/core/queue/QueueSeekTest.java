@@ -11,7 +11,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.SeekEffect;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.admin.RedriveRequest;
 import io.mq.core.queue.lease.LeasedBatch;

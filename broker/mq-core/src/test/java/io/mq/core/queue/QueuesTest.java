@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
 import static io.mq.batch.Records.record;
-import static io.mq.core.message.RetryPolicy.AfterLastAttempt.DEAD_LETTER;
+import static io.mq.core.message.group.RetryPolicy.AfterLastAttempt.DEAD_LETTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,11 +11,11 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.GroupChange;
-import io.mq.core.message.GroupRecord;
-import io.mq.core.message.RetryPolicy;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.group.GroupChange;
+import io.mq.core.message.group.GroupRecord;
+import io.mq.core.message.group.RetryPolicy;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.lease.LeasedBatch;
 import io.mq.core.queue.lease.LeasedMessage;

@@ -9,7 +9,7 @@ import io.mq.batch.Records;
 import io.mq.core.broker.publish.Published;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
-import io.mq.core.message.Expiry;
+import io.mq.core.message.topic.Expiry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -16,7 +16,7 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.queue.admin.Listing;
 import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.admin.RedriveRequest;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.RetryPolicy.AfterLastAttempt;
+import io.mq.core.message.group.RetryPolicy.AfterLastAttempt;
 import io.mq.core.overview.Stall;
 import io.mq.core.overview.Stall.Cause;
 import io.mq.core.queue.lease.LeasedBatch;

@@ -1,7 +1,7 @@
 package io.mq.core.queue;
 
 import static io.mq.batch.Records.record;
-import static io.mq.core.message.RetryPolicy.AfterLastAttempt.DEAD_LETTER;
+import static io.mq.core.message.group.RetryPolicy.AfterLastAttempt.DEAD_LETTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.Expiry;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.Expiry;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.queue.admin.RedriveRequest;
 import io.mq.core.queue.settle.Settlement.Action;
 import java.io.IOException;

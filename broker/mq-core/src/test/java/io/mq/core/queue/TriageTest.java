@@ -9,7 +9,7 @@ import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.backlog.RedriveProgress.State;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.queue.admin.DiscardRequest;
 import io.mq.core.queue.admin.FailureFilter;
 import io.mq.core.queue.admin.FailureTally;

@@ -16,7 +16,7 @@ import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateFixture;
 import io.mq.core.storage.LogState;

@@ -2,7 +2,7 @@ package io.mq.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

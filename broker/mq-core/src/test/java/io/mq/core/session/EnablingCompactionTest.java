@@ -3,9 +3,9 @@ package io.mq.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.error.Reason;
-import io.mq.core.message.CleanupPolicy;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.CleanupPolicy;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import org.junit.jupiter.api.Test;
 
 class EnablingCompactionTest extends SessionFixture {

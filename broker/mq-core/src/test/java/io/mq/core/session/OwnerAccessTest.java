@@ -12,7 +12,7 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Due;
-import io.mq.core.message.GroupChange;
+import io.mq.core.message.group.GroupChange;
 import io.mq.core.session.auth.Credentials;
 import java.text.Normalizer;
 import java.time.Duration;

@@ -27,7 +27,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.overview.Sample;
 import io.mq.core.plan.Confirmation;
 import io.mq.core.queue.admin.DiscardRequest;

@@ -6,7 +6,7 @@ import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Claim.Kind;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.queue.lease.WorkRequest;
 import java.time.Duration;
 import java.util.List;

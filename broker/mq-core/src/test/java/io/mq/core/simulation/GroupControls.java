@@ -1,7 +1,7 @@
 package io.mq.core.simulation;
 
-import io.mq.core.message.GroupChange;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.group.GroupChange;
+import io.mq.core.message.group.GroupSettings;
 import io.mq.core.simulation.model.ModelGroup;
 import java.util.Optional;
 

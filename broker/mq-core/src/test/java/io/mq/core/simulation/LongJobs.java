@@ -1,8 +1,8 @@
 package io.mq.core.simulation;
 
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.GroupSetting;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.group.GroupSetting;
+import io.mq.core.message.group.GroupSettings;
 import io.mq.core.queue.admin.Explanation;
 import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.settle.Settlement.Action;

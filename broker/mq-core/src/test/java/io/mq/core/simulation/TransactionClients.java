@@ -5,7 +5,7 @@ import io.mq.core.broker.transaction.TransactionDescription;
 import io.mq.core.broker.transaction.TransactionRequest;
 import io.mq.core.broker.transaction.TransactionState;
 import io.mq.core.error.Reason;
-import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.topic.DeduplicationId;
 import io.mq.core.simulation.model.ModelMessage;
 import io.mq.core.simulation.model.ModelMessage.Presence;
 import io.mq.core.simulation.model.Violation;

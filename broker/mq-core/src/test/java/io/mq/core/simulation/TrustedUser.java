@@ -2,8 +2,8 @@ package io.mq.core.simulation;
 
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.connection.Requester;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.group.GroupSettings;
+import io.mq.core.message.topic.TopicConfig;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -12,7 +12,7 @@ import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.part.FeatureLevel;
 import java.io.IOException;
 import java.util.Map;

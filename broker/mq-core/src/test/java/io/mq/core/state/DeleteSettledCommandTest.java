@@ -9,7 +9,7 @@ import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.command.group.DeleteFencedGroupCommand;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.group.GroupSettings;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

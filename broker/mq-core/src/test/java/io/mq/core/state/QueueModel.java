@@ -7,7 +7,7 @@ import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.RetryPolicy;
+import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.queue.admin.QueueStatistics;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.mq.core.state;
 
 import io.mq.core.command.group.StoredGroupSettings;
-import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.group.GroupRecord;
+import io.mq.core.message.group.GroupSettings;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.topic.Catalog;

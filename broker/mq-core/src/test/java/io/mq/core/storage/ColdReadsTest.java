@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.cache.SegmentCache;
 import io.mq.core.storage.cache.SegmentNotCachedException;
 import io.mq.core.storage.segment.LogCursor;

@@ -5,7 +5,7 @@ import static io.mq.core.storage.LogFixture.expected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -11,7 +11,7 @@ import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.Subscriber;
 import io.mq.core.delivery.Subscription;
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -7,7 +7,7 @@ import io.mq.core.broker.Broker;
 import io.mq.core.broker.ScratchBroker;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.publish.Published;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Optional;

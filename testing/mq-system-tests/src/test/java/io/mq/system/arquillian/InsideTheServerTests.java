@@ -10,7 +10,7 @@ import io.mq.core.broker.publish.Published;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.RetentionSettings;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.ejb.startup.BrokerBean;
 import jakarta.ejb.EJB;
 import jakarta.inject.Inject;

@@ -21,7 +21,7 @@ import io.mq.core.command.store.BeginStoreEpochCommand;
 import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;

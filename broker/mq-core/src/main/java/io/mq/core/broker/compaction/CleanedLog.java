@@ -6,7 +6,7 @@ import io.mq.core.broker.shard.Shard;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.read.BatchRecords;
 import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.storage.SegmentLog;

@@ -5,7 +5,7 @@ import io.mq.core.command.log.AcceptGapCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.log.LogGap;
 import java.util.List;
 import java.util.Optional;

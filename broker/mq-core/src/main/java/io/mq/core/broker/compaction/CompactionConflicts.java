@@ -1,8 +1,8 @@
 package io.mq.core.broker.compaction;
 
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.compaction.CompactionRules;
 import io.mq.core.state.group.GroupRecords;
 import java.util.stream.Stream;

@@ -6,7 +6,7 @@ import io.mq.core.command.Command;
 import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AllowCompactionCommand;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.storage.ClosedSegment;
 import io.mq.core.task.BackgroundTask;

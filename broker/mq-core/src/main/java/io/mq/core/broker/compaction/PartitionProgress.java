@@ -1,6 +1,6 @@
 package io.mq.core.broker.compaction;
 
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.state.compaction.CompactionState;
 import io.mq.core.storage.ClosedSegment;
 import io.mq.core.storage.segment.SegmentGoneException;

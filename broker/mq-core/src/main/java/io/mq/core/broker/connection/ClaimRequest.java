@@ -3,9 +3,9 @@ package io.mq.core.broker.connection;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Names;
 import io.mq.core.message.Packer;
+import io.mq.core.message.group.GroupSettings;
 
 /**
  * A validated request for a claim.

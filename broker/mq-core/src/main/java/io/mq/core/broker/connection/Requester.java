@@ -1,8 +1,8 @@
 package io.mq.core.broker.connection;
 
 import io.mq.core.broker.shard.DryRun;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.group.GroupSettings;
+import io.mq.core.message.topic.TopicConfig;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -8,7 +8,7 @@ import io.mq.core.command.transaction.EncryptPreparedCommand;
 import io.mq.core.command.transaction.TransactionParts.BatchPart;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicKey;
+import io.mq.core.message.topic.TopicKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

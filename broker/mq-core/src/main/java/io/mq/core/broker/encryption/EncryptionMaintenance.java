@@ -16,7 +16,7 @@ import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicKey;
+import io.mq.core.message.topic.TopicKey;
 import io.mq.core.state.schedule.StoredSchedule;
 import io.mq.core.state.transaction.TransactionRow;
 import io.mq.core.task.BackgroundTask;

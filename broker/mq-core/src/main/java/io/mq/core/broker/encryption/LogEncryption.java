@@ -4,7 +4,7 @@ import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicKey;
+import io.mq.core.message.topic.TopicKey;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.storage.segment.BatchEncryption;
 import java.io.IOException;

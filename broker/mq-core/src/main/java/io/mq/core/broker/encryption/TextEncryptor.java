@@ -6,7 +6,7 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.EncryptedText;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicKey;
+import io.mq.core.message.topic.TopicKey;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.kafka.KafkaOffset;
 import java.util.Optional;

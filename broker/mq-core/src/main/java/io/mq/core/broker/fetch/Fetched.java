@@ -3,7 +3,7 @@ package io.mq.core.broker.fetch;
 import io.mq.batch.Record;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.admin.KeptMessages;
 import java.time.Instant;
 import java.util.List;

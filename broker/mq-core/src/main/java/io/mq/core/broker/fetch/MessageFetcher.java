@@ -12,7 +12,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.read.BatchRecords;
 import io.mq.core.read.LargeBatches;
 import io.mq.core.read.LogReader;

@@ -1,6 +1,6 @@
 package io.mq.core.broker.group;
 
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.group.GroupSettings;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.mq.core.broker.group;
 
 import io.mq.core.delivery.MemberDescription;
-import io.mq.core.message.GroupPause;
-import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSettings;
+import io.mq.core.message.group.GroupPause;
+import io.mq.core.message.group.GroupRecord;
+import io.mq.core.message.group.GroupSettings;
 import io.mq.core.overview.GroupProblems;
 import io.mq.core.overview.Stall;
 import io.mq.core.queue.admin.QueueStatistics;

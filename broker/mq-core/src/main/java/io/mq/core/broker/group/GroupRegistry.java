@@ -7,7 +7,7 @@ import io.mq.core.command.Command;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
-import io.mq.core.message.GroupRecord;
+import io.mq.core.message.group.GroupRecord;
 import io.mq.core.state.group.GroupRecords;
 import io.mq.core.task.BackgroundTask;
 import java.time.Duration;

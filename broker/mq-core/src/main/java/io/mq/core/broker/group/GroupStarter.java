@@ -12,7 +12,7 @@ import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.group.GroupOffset;
 import java.io.IOException;
 import java.lang.System.Logger;

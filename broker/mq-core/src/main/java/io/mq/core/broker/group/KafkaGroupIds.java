@@ -8,7 +8,7 @@ import io.mq.core.command.kafka.SetGroupIdCommand;
 import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.KafkaGroupId;
+import io.mq.core.message.group.KafkaGroupId;
 import io.mq.core.task.BackgroundTask;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -5,7 +5,7 @@ import io.mq.core.broker.group.StallDetector.Moment;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.delivery.LagScanner;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.overview.Stall;
 import io.mq.core.overview.Stall.Cause;
 import java.time.Duration;

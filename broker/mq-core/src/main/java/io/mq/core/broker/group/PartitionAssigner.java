@@ -9,7 +9,7 @@ import io.mq.core.error.Attempts;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.ShardState;
 import java.util.concurrent.CompletableFuture;
 

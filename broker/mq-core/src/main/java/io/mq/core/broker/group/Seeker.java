@@ -18,7 +18,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.StateView;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.topic.Catalog;

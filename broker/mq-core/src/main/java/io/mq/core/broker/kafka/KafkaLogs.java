@@ -7,7 +7,7 @@ import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.topic.Catalog;
 import java.util.Optional;
 import java.util.Set;

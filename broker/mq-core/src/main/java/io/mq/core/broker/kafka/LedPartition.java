@@ -3,7 +3,7 @@ package io.mq.core.broker.kafka;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.storage.SegmentLog;
 
 /** A partition whose shard this node led at the time of the lookup. */

@@ -3,7 +3,7 @@ package io.mq.core.broker.kafka;
 import io.mq.batch.RecordBatch;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;

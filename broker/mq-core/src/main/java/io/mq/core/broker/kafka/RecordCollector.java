@@ -3,7 +3,7 @@ package io.mq.core.broker.kafka;
 import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCursor;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.read.LargeBatches;
 import java.nio.ByteBuffer;
 

@@ -5,7 +5,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCursor;
 import io.mq.core.delivery.DeliveryContext;
 import io.mq.core.delivery.DeliveryFilter;
-import io.mq.core.message.Expiry;
+import io.mq.core.message.topic.Expiry;
 import io.mq.core.read.BatchRecords;
 import io.mq.core.read.LogReader;
 import io.mq.core.read.OffsetRecord;

@@ -6,7 +6,7 @@ import io.mq.core.capacity.Holder;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.mq.core.broker.metadata;
 
 import io.mq.core.memory.Totals;
 import io.mq.core.message.Claim;
-import io.mq.core.message.GroupSettings;
-import io.mq.core.message.Topic;
+import io.mq.core.message.group.GroupSettings;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
 import io.mq.core.state.connection.ConnectionRecords;

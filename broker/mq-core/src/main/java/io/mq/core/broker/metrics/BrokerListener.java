@@ -2,7 +2,7 @@ package io.mq.core.broker.metrics;
 
 import io.mq.core.delivery.DeliveryListener;
 import io.mq.core.journal.JournalListener;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 
 /** Receives broker events for histogram metrics. Methods are called concurrently and must not block. */
 public interface BrokerListener extends JournalListener, DeliveryListener {

@@ -1,7 +1,7 @@
 package io.mq.core.broker.metrics;
 
 import io.mq.core.delivery.DeliveryListener;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 
 /** Updates the per-topic delivery counters and forwards each event to the next listener. */
 public record CountingListener(TrafficCounters counters, DeliveryListener next) implements DeliveryListener {

@@ -1,6 +1,6 @@
 package io.mq.core.broker.metrics;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.overview.Traffic;
 import java.util.HashMap;
 import java.util.Map;

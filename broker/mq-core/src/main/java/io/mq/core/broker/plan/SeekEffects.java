@@ -5,7 +5,7 @@ import io.mq.core.broker.plan.PlanScan.Surplus;
 import io.mq.core.command.group.SeekCommand.Sought;
 import io.mq.core.command.group.SeekEffect;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.plan.Effect;
 import io.mq.core.plan.Effect.Kind;
 import io.mq.core.state.StateView;

@@ -4,7 +4,7 @@ import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCodec;
 import io.mq.core.message.Bounds;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.read.BatchRecords;
 
 /** Checks what a compacted topic requires of its messages: a key, and no expiry. */

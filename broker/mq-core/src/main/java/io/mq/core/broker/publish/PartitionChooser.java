@@ -2,8 +2,8 @@ package io.mq.core.broker.publish;
 
 import io.mq.batch.Partitioner;
 import io.mq.core.broker.shard.ShardAvailability;
-import io.mq.core.message.DeduplicationId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.DeduplicationId;
+import io.mq.core.message.topic.Topic;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

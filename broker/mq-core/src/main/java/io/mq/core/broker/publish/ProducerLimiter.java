@@ -6,7 +6,7 @@ import io.mq.core.capacity.Capacity;
 import io.mq.core.capacity.Fill;
 import io.mq.core.capacity.Holder;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.producer.ProducerStates;
 import java.time.Duration;
 import java.util.Comparator;

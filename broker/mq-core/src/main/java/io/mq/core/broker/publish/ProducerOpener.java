@@ -8,7 +8,7 @@ import io.mq.core.command.producer.OpenProducerCommand.Opened;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.producer.ProducerState;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,8 +1,8 @@
 package io.mq.core.broker.publish;
 
 import io.mq.batch.Record;
-import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Due;
+import io.mq.core.message.topic.DeduplicationId;
 import java.util.Optional;
 import java.util.OptionalInt;
 

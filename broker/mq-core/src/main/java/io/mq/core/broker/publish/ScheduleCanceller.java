@@ -4,7 +4,7 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.queue.UnscheduleCommand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

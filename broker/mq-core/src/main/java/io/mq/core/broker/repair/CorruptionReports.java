@@ -2,7 +2,7 @@ package io.mq.core.broker.repair;
 
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.file.CorruptFileException;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.state.log.SegmentName;
 import io.mq.core.storage.DamagedRange;
 import io.mq.core.storage.DamagedSegment;

@@ -5,7 +5,7 @@ import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotRepository;
 import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.file.BulkInput;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStore;

@@ -1,6 +1,6 @@
 package io.mq.core.broker.schedule;
 
-import io.mq.core.message.ScheduleOwner;
+import io.mq.core.message.schedule.ScheduleOwner;
 
 /** Applies the current access rules and quotas to the owners of schedules. Must not block. */
 @FunctionalInterface

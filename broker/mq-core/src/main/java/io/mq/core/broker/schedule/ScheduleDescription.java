@@ -1,8 +1,8 @@
 package io.mq.core.broker.schedule;
 
 import io.mq.batch.Record;
-import io.mq.core.message.MissedPolicy;
-import io.mq.core.message.Timing;
+import io.mq.core.message.schedule.MissedPolicy;
+import io.mq.core.message.schedule.Timing;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

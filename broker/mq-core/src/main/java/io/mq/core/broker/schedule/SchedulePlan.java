@@ -2,10 +2,10 @@ package io.mq.core.broker.schedule;
 
 import io.mq.batch.Record;
 import io.mq.core.message.Bounds;
-import io.mq.core.message.MissedPolicy;
-import io.mq.core.message.Schedule;
-import io.mq.core.message.Timing;
-import io.mq.core.message.Topic;
+import io.mq.core.message.schedule.MissedPolicy;
+import io.mq.core.message.schedule.Schedule;
+import io.mq.core.message.schedule.Timing;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.repeating.Recurrence;
 import io.mq.core.state.schedule.OccurrenceCursor;
 import io.mq.core.state.schedule.ScheduleProgress;

@@ -4,7 +4,7 @@ import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.Map;
 
 /**

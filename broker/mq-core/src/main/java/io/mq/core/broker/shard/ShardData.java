@@ -15,7 +15,7 @@ import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.Journal;
 import io.mq.core.journal.JournalInspection;
 import io.mq.core.journal.RaftLog;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.part.StateListener;

@@ -5,7 +5,7 @@ import io.mq.core.capacity.Capacities;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.deletion.Deletions;
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.ShardState;
 import io.mq.core.state.StateView;
 import io.mq.core.task.BackgroundTasks;

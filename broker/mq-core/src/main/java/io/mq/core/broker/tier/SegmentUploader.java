@@ -11,7 +11,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.DiskFile;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.LogTier.Pending;

@@ -9,7 +9,7 @@ import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.ObjectStoreException;

@@ -1,7 +1,7 @@
 package io.mq.core.broker.tier;
 
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.NoSuchObjectException;
 import io.mq.core.objectstore.ObjectStoreException;

@@ -3,7 +3,7 @@ package io.mq.core.broker.tier;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.table.StateImage;

@@ -3,7 +3,7 @@ package io.mq.core.broker.tier;
 import io.mq.core.backup.SavedCopy;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.DiskFileInput;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.ObjectStore;

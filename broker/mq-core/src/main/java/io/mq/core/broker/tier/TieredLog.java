@@ -3,7 +3,7 @@ package io.mq.core.broker.tier;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.storage.LogTier;
 import io.mq.core.storage.SegmentLog;
 import java.time.Duration;

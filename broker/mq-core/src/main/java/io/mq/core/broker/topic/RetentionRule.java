@@ -1,11 +1,11 @@
 package io.mq.core.broker.topic;
 
-import io.mq.core.message.CleanupPolicy;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.CleanupPolicy;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.state.StateView;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.storage.Retention;

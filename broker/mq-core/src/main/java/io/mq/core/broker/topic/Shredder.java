@@ -8,7 +8,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Names;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.topic.Catalog;
 import java.util.Comparator;
 import java.util.List;

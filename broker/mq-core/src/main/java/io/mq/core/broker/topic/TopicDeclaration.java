@@ -2,9 +2,9 @@ package io.mq.core.broker.topic;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

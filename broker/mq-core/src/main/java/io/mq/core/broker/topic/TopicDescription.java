@@ -1,7 +1,7 @@
 package io.mq.core.broker.topic;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.overview.Gauges;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.mq.core.command.topic.PutTopicCommand;
 import io.mq.core.error.Attempts;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.task.BackgroundTask;
 import java.time.Duration;
 import java.util.List;

@@ -10,7 +10,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.transaction.TransactionRow;
 import io.mq.core.state.transaction.Transactions;
 import java.lang.System.Logger;

@@ -1,7 +1,7 @@
 package io.mq.core.broker.transaction;
 
 import io.mq.core.command.transaction.TransactionParts;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.transaction.TransactionRow;
 import java.util.HashSet;
 import java.util.List;

@@ -5,9 +5,9 @@ import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
 import io.mq.core.command.transaction.TransactionParts.BatchPart;
 import io.mq.core.command.transaction.TransactionResult.CommittedBatch;
-import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.topic.DeduplicationId;
 import java.util.Optional;
 
 /**

@@ -7,7 +7,7 @@ import io.mq.core.command.CommandTraits.QueueGrowth;
 import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
 import io.mq.core.message.Packer;
-import io.mq.core.message.TopicKey;
+import io.mq.core.message.topic.TopicKey;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;

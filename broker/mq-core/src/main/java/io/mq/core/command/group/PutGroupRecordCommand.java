@@ -4,8 +4,8 @@ import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
 import io.mq.core.command.Fields;
-import io.mq.core.message.GroupRecord;
 import io.mq.core.message.Packer;
+import io.mq.core.message.group.GroupRecord;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,13 +1,13 @@
 package io.mq.core.command.group;
 
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.message.DeliveryLimits;
-import io.mq.core.message.GroupRecord;
-import io.mq.core.message.GroupSetting;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Packer;
-import io.mq.core.message.RetryPolicy;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.group.DeliveryLimits;
+import io.mq.core.message.group.GroupRecord;
+import io.mq.core.message.group.GroupSetting;
+import io.mq.core.message.group.GroupSettings;
+import io.mq.core.message.group.RetryPolicy;
 
 /**
  * A group's settings with their layout in a command or a checkpoint. Each layout starts with a text that identifies it.

@@ -4,8 +4,8 @@ import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
 import io.mq.core.message.Packer;
-import io.mq.core.message.ScheduleKey;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.schedule.ScheduleKey;
 
 /** Pauses, resumes or deletes a schedule. Returns whether the schedule existed. */
 public record ControlScheduleCommand(ScheduleKey key, Control control, long now) implements Command<Boolean> {

@@ -5,8 +5,8 @@ import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
 import io.mq.core.message.Packer;
-import io.mq.core.message.ScheduleKey;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.schedule.ScheduleKey;
 
 /** Replaces a schedule's template if it is still unencrypted. Returns whether it was. */
 public record EncryptScheduleCommand(ScheduleKey key, RecordBatch template) implements Command<Boolean> {

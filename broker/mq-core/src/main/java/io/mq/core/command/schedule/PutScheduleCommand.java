@@ -4,9 +4,9 @@ import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
 import io.mq.core.message.Packer;
-import io.mq.core.message.Schedule;
-import io.mq.core.message.ScheduleKey;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.schedule.Schedule;
+import io.mq.core.message.schedule.ScheduleKey;
 import java.util.List;
 import java.util.OptionalLong;
 

@@ -7,8 +7,8 @@ import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
 import io.mq.core.command.MetadataBudget;
 import io.mq.core.message.Packer;
-import io.mq.core.message.TieredSegment;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.topic.TieredSegment;
 import java.util.List;
 import java.util.OptionalLong;
 

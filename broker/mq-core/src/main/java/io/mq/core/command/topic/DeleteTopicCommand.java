@@ -4,7 +4,7 @@ import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
 import io.mq.core.message.Packer;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.nio.ByteBuffer;
 
 /** Deletes a topic with its messages and committed offsets. Returns the deleted topic. */

@@ -4,8 +4,8 @@ import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
 import io.mq.core.message.Packer;
-import io.mq.core.message.Topic;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.topic.Topic;
 
 /**
  * Creates or extends a topic's dead-letter topic. Afterwards, each partition of the topic has a

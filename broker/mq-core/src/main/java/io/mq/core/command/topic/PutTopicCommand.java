@@ -5,10 +5,10 @@ import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
 import io.mq.core.command.Fields;
 import io.mq.core.message.Packer;
-import io.mq.core.message.Placement;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.topic.Placement;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import java.nio.ByteBuffer;
 
 /**

@@ -2,9 +2,9 @@ package io.mq.core.command.topic;
 
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.Packer;
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;

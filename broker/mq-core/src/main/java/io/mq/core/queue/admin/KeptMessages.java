@@ -7,7 +7,7 @@ import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.QueuedRecord;
 import io.mq.core.read.ReadResult;

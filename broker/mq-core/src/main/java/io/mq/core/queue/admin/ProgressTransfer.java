@@ -17,7 +17,7 @@ import io.mq.core.message.Packer;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Sha256;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StateMemory;
 import io.mq.core.queue.context.StoredRecords.Stored;

@@ -5,7 +5,7 @@ import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.backlog.Status;
 import io.mq.core.message.DeliveryState;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.PartitionStalls;
 import io.mq.core.queue.context.QueueContext;
 import java.time.Duration;

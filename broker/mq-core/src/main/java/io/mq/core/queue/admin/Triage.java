@@ -8,7 +8,7 @@ import io.mq.core.command.queue.RedriveCommand.Step;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.state.topic.Catalog;
 import java.util.ArrayList;

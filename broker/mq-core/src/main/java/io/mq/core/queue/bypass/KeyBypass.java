@@ -4,7 +4,7 @@ import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.message.Place;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.Intake;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StateMemory;

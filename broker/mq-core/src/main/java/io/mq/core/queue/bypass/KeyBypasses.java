@@ -3,7 +3,7 @@ package io.mq.core.queue.bypass;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -7,7 +7,7 @@ import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.message.Place;
 import io.mq.core.message.ScheduleId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.queue.DelayIndex;
 import java.util.ArrayList;
 import java.util.EnumSet;

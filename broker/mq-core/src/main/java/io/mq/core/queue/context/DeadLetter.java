@@ -4,7 +4,7 @@ import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.core.backlog.Item;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.time.Instant;
 import java.util.List;
 

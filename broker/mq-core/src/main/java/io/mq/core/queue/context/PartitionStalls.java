@@ -4,7 +4,7 @@ import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backlog.UnreadBatches;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentLog;
 import java.util.ArrayList;

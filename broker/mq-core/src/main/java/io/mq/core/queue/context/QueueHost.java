@@ -9,7 +9,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.task.BackgroundTasks;
 import java.util.Collection;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.MessageId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.time.Instant;
 
 /** A queued message with its position in the source topic. */

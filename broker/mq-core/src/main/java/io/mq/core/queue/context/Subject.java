@@ -2,7 +2,7 @@ package io.mq.core.queue.context;
 
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 
 /**
  * Names the partition that a background task or a deletion works on.

@@ -10,7 +10,7 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.PendingAppends;
 import io.mq.core.queue.context.QueueContext;

@@ -8,7 +8,7 @@ import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.DamageReport;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.QueuedRecord;

@@ -2,7 +2,7 @@ package io.mq.core.queue.lease;
 
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.DamageReport;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.lease.Member.MemberCredit;

@@ -2,7 +2,7 @@ package io.mq.core.queue.lease;
 
 import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.lease.Member.MemberCredit;
 import io.mq.core.storage.cache.SegmentNotCachedException;

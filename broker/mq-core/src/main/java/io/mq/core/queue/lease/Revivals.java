@@ -6,7 +6,7 @@ import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Lookahead;
 import io.mq.core.backlog.Lookahead.Entry;
 import io.mq.core.message.Place;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.PendingRecords;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.QueuedRecord;

@@ -1,8 +1,8 @@
 package io.mq.core.queue.lease;
 
 import io.mq.core.backlog.Status;
-import io.mq.core.message.DeliveryLimits;
-import io.mq.core.message.Topic;
+import io.mq.core.message.group.DeliveryLimits;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import java.time.Duration;
 import java.util.LinkedHashSet;

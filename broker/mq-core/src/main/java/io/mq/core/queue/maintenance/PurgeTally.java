@@ -3,7 +3,7 @@ package io.mq.core.queue.maintenance;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Loss;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.StateView;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.queue.DelayIndex;

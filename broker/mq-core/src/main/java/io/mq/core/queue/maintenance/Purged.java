@@ -2,7 +2,7 @@ package io.mq.core.queue.maintenance;
 
 import io.mq.core.backlog.Loss;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.List;
 import java.util.function.Predicate;
 

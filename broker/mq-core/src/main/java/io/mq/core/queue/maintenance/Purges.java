@@ -9,7 +9,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.Subject;
 import io.mq.core.state.StateView;

@@ -4,7 +4,7 @@ import io.mq.batch.Priority;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Backlog.BacklogSummary;
 import io.mq.core.filter.Filter;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StateMemory;
 import io.mq.core.state.queue.PriorityRanges;

@@ -12,7 +12,7 @@ import io.mq.core.filter.Filter;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Sha256;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.Intake;
 import io.mq.core.queue.context.KeyReader;
 import io.mq.core.queue.context.QueueContext;

@@ -19,7 +19,7 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.SideLogKind;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.DeadLetter;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StoredRecords;

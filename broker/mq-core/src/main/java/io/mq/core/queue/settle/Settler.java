@@ -8,7 +8,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StateMemory;
 import io.mq.core.queue.settle.Settlement.Result;

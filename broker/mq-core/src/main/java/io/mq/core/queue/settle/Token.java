@@ -5,7 +5,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.MessageId;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.util.HexFormat;
 
 /** The token that settles a leased message: {@code <message id>-<lease id>}. It is opaque to clients. */

@@ -15,7 +15,7 @@ import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.StateDelta;

@@ -1,7 +1,7 @@
 package io.mq.core.state.compaction;
 
-import io.mq.core.message.TopicConfig;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.TopicConfig;
+import io.mq.core.message.topic.TopicSetting;
 
 /**
  * What the replicas of a partition may remove. Invariant: horizon <= nextHorizon <= limit <= the log's end.

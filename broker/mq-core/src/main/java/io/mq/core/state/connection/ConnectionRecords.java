@@ -12,7 +12,7 @@ import io.mq.core.message.Bounds;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Claim.Kind;
 import io.mq.core.message.Claim.State;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.StateDelta;

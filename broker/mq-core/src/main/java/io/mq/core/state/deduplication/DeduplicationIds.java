@@ -5,10 +5,10 @@ import static io.mq.core.state.table.ColumnType.INT;
 import static io.mq.core.state.table.ColumnType.LONG;
 
 import io.mq.core.command.deduplication.ExpireIdsCommand;
-import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Place;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicSetting;
+import io.mq.core.message.topic.DeduplicationId;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.StateDelta;

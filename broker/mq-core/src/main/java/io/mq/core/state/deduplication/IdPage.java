@@ -1,8 +1,8 @@
 package io.mq.core.state.deduplication;
 
-import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.topic.DeduplicationId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -1,7 +1,7 @@
 package io.mq.core.state.deduplication;
 
-import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.Place;
+import io.mq.core.message.topic.DeduplicationId;
 
 /**
  * A deduplication id with the place of its first message, which is in a side log if the message was scheduled.

@@ -1,6 +1,6 @@
 package io.mq.core.state.deduplication;
 
-import io.mq.core.message.DeduplicationId;
+import io.mq.core.message.topic.DeduplicationId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -20,7 +20,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.Totals;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;

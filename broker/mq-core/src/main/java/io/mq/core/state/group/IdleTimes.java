@@ -2,7 +2,7 @@ package io.mq.core.state.group;
 
 import io.mq.core.command.group.TrackIdleGroupsCommand;
 import io.mq.core.command.store.ResumeRetentionCommand;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StatePart;

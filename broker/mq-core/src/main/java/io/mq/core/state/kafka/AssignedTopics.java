@@ -1,8 +1,8 @@
 package io.mq.core.state.kafka;
 
 import io.mq.core.command.kafka.AssignTopicsCommand;
-import io.mq.core.message.Topic;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.ColumnType;

@@ -14,7 +14,7 @@ import io.mq.core.command.kafka.WriteMembershipCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.log.Logs;

@@ -2,7 +2,7 @@ package io.mq.core.state.log;
 
 import io.mq.core.file.NumberedFile;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.storage.directory.ShardDirectory;
 import java.nio.file.Path;
 import java.util.Optional;

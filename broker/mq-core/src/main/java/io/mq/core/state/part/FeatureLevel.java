@@ -7,7 +7,7 @@ import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;

@@ -1,6 +1,6 @@
 package io.mq.core.state.part;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.table.StateDelta;
 
 /** A part whose only data are rows of {@link FeatureLevel#NUMBERS}. */

@@ -2,7 +2,7 @@ package io.mq.core.state.part;
 
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.storage.SegmentLog;
 
 /** Notified when state changes become visible. The methods run on the state machine thread and must not block. */

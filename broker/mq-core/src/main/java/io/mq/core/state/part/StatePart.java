@@ -1,6 +1,6 @@
 package io.mq.core.state.part;
 
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import io.mq.core.command.producer.OpenProducerCommand.Opened;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StateMachineOnly;

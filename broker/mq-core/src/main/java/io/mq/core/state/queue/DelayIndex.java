@@ -1,10 +1,10 @@
 package io.mq.core.state.queue;
 
-import io.mq.core.message.Expiry;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.topic.Expiry;
 import io.mq.core.state.table.TableChanges;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

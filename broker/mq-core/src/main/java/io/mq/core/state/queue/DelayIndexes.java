@@ -8,7 +8,7 @@ import io.mq.core.command.queue.UnscheduleCommand;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
 import io.mq.core.message.SideLogKind;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.log.LogUser;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;

@@ -3,7 +3,7 @@ package io.mq.core.state.queue;
 import io.mq.batch.Priority;
 import io.mq.batch.RecordBatch;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.log.LogUser;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;

@@ -2,7 +2,7 @@ package io.mq.core.state.schedule;
 
 import io.mq.core.command.schedule.AppendOccurrencesCommand;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;

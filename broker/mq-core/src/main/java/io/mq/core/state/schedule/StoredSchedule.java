@@ -1,7 +1,7 @@
 package io.mq.core.state.schedule;
 
-import io.mq.core.message.Schedule;
-import io.mq.core.message.ScheduleKey;
+import io.mq.core.message.schedule.Schedule;
+import io.mq.core.message.schedule.ScheduleKey;
 
 /** A schedule as the catalog shard has it. */
 public record StoredSchedule(Schedule declared, ScheduleProgress progress) {

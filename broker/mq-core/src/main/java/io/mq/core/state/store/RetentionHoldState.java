@@ -1,7 +1,7 @@
 package io.mq.core.state.store;
 
 import io.mq.core.command.store.ResumeRetentionCommand;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.NumbersPart;

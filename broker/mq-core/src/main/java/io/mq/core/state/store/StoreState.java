@@ -4,7 +4,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.command.store.BeginStoreEpochCommand;
 import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.command.store.CutCommand;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StateMachineOnly;

@@ -1,7 +1,7 @@
 package io.mq.core.state.table;
 
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.SegmentLog;
 import java.util.Collection;

@@ -4,8 +4,8 @@ import static io.mq.core.state.table.ColumnType.BYTES;
 import static io.mq.core.state.table.ColumnType.INT;
 
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.message.Placement;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Placement;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StatePart;

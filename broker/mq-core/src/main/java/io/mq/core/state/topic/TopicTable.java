@@ -5,8 +5,8 @@ import static io.mq.core.state.table.ColumnType.LONG;
 import static io.mq.core.state.table.ColumnType.NULLABLE_BOOLEAN;
 import static io.mq.core.state.table.ColumnType.TEXT;
 
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.StoredRow;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.mq.core.memory.Totals;
 import io.mq.core.message.Claim;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StateMachineOnly;
 import io.mq.core.state.part.StatePart;

@@ -8,7 +8,7 @@ import io.mq.core.command.transaction.ExpireTransactorsCommand;
 import io.mq.core.command.transaction.TransactionHeader;
 import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.memory.Totals;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StateMachineOnly;
 import io.mq.core.state.part.StatePart;

@@ -1,6 +1,6 @@
 package io.mq.core.storage.cache;
 
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.segment.LogSegment;
 import io.mq.core.storage.segment.LogSlice;
 import java.util.concurrent.CompletableFuture;

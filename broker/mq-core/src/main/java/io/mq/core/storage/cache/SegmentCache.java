@@ -4,7 +4,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.segment.LogSegment;
 import io.mq.core.storage.segment.OpenFiles;
 import io.mq.core.storage.segment.SegmentVersion;

@@ -2,7 +2,7 @@ package io.mq.core.storage.directory;
 
 import io.mq.core.file.Disk;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -28,7 +28,7 @@ import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.SimulatedRaftLog;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.transaction.Transactions;

@@ -15,7 +15,7 @@ import io.mq.core.broker.BrokerFixture;
 import io.mq.core.broker.tier.TierObjects;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.objectstore.CorruptObjectException;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.MemoryObjectStore;

@@ -11,7 +11,7 @@ import io.mq.batch.Seeds;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.filter.Filter;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.search.Criteria;
 import io.mq.core.search.Direction;
 import io.mq.core.search.Findings;

@@ -3,7 +3,7 @@ package io.mq.core.broker.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.file.SimulatedDisk;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

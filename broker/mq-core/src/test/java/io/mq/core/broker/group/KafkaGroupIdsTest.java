@@ -10,7 +10,7 @@ import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.message.KafkaGroupId;
+import io.mq.core.message.group.KafkaGroupId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

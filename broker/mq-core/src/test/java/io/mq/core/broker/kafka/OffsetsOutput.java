@@ -4,7 +4,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.batch.RecordCursor;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.delivery.RecordingSubscriber;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.topic.Catalog;
 import java.io.IOException;
 import java.nio.file.Path;

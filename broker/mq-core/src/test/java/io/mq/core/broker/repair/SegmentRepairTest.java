@@ -11,7 +11,7 @@ import io.mq.core.delivery.StartPosition;
 import io.mq.core.file.NumberedFile;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.objectstore.MemoryObjectStore;
 import io.mq.core.queue.maintenance.PurgeOptions;
 import io.mq.core.state.log.Logs;

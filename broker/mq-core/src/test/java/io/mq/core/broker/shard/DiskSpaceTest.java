@@ -16,7 +16,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -22,7 +22,7 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.file.GatedDisk;
 import io.mq.core.file.NioDisk;
 import io.mq.core.memory.Share;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -15,7 +15,7 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

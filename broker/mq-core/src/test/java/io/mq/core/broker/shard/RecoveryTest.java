@@ -10,7 +10,7 @@ import io.mq.core.error.StartupFailure;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.DamagedSegment;
 import java.io.IOException;

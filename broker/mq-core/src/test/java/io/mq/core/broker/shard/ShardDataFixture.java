@@ -12,7 +12,7 @@ import io.mq.core.file.SimulatedDisk;
 import io.mq.core.journal.JournalConfig;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Topic;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.StateListener;
 import io.mq.core.storage.OffsetOutOfRangeException;
 import io.mq.core.storage.SegmentLog;

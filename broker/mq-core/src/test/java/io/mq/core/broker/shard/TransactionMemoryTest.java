@@ -24,7 +24,7 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.Claim;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.ShardState;
 import java.io.IOException;
 import java.time.Instant;

@@ -10,7 +10,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.objectstore.MemoryObjectStore;
 import java.io.IOException;
 import java.nio.file.Path;

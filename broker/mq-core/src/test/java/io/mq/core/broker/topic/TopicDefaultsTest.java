@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.broker.topic.TopicDefaults.Source;
 import io.mq.core.config.Configuration;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.TopicConfig;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.mq.core.command.CommandSamples;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.message.DeliveryLimits;
-import io.mq.core.message.GroupChange;
-import io.mq.core.message.GroupSetting;
-import io.mq.core.message.GroupSettings;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
+import io.mq.core.message.group.DeliveryLimits;
+import io.mq.core.message.group.GroupChange;
+import io.mq.core.message.group.GroupSetting;
+import io.mq.core.message.group.GroupSettings;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.mq.core.error.BrokerException;
-import io.mq.core.message.Topic;
-import io.mq.core.message.TopicConfig;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.message.topic.TopicConfig;
 import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,9 +2,9 @@ package io.mq.core.state.deduplication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.message.DeduplicationId;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
+import io.mq.core.message.topic.DeduplicationId;
 import io.mq.core.state.table.StateImage;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

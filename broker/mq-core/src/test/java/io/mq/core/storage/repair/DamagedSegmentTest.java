@@ -7,7 +7,7 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.WatchedDisk;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.TieredSegment;
+import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.storage.DamagedSegment;
 import io.mq.core.storage.LogFixture;
 import io.mq.core.storage.PlainSegmentRewrite;

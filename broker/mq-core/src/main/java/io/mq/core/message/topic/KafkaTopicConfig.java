@@ -1,7 +1,10 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
 import io.mq.batch.Compression;
 import io.mq.batch.KafkaCodec;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;

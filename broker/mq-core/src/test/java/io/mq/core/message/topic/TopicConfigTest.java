@@ -1,4 +1,4 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.MessageId;
+import io.mq.core.message.Packer;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;

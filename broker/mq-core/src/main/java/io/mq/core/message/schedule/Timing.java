@@ -1,4 +1,4 @@
-package io.mq.core.message;
+package io.mq.core.message.schedule;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -1,6 +1,8 @@
-package io.mq.core.message;
+package io.mq.core.message.schedule;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 
 /**

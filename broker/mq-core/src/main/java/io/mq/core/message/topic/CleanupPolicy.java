@@ -1,4 +1,4 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
 /** How a topic removes old messages. Stored by ordinal. */
 public enum CleanupPolicy {

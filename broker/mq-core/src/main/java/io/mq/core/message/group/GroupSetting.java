@@ -1,6 +1,11 @@
-package io.mq.core.message;
+package io.mq.core.message.group;
 
-import io.mq.core.message.RetryPolicy.AfterLastAttempt;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Due;
+import io.mq.core.message.Packer;
+import io.mq.core.message.TaggedFields;
+import io.mq.core.message.TaggedSetting;
+import io.mq.core.message.group.RetryPolicy.AfterLastAttempt;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -1,5 +1,8 @@
-package io.mq.core.message;
+package io.mq.core.message.group;
 
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.mq.core.message;
+package io.mq.core.message.schedule;
 
 /**
  * The caller who last declared a schedule, and with whose permissions it publishes.

@@ -1,6 +1,8 @@
-package io.mq.core.message;
+package io.mq.core.message.group;
 
 import io.mq.batch.NameEscapes;
+import io.mq.core.message.Names;
+import io.mq.core.message.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;

@@ -1,4 +1,4 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

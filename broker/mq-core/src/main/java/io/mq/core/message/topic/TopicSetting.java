@@ -1,5 +1,9 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Packer;
+import io.mq.core.message.TaggedFields;
+import io.mq.core.message.TaggedSetting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

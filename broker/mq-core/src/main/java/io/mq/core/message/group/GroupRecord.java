@@ -1,4 +1,4 @@
-package io.mq.core.message;
+package io.mq.core.message.group;
 
 import java.time.Instant;
 

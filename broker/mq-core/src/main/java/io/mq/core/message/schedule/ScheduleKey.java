@@ -1,4 +1,8 @@
-package io.mq.core.message;
+package io.mq.core.message.schedule;
+
+import io.mq.core.message.Packer;
+import io.mq.core.message.ScheduleId;
+import io.mq.core.message.Unpacker;
 
 /** Identifies a repeating schedule. A single scheduled message has a {@link ScheduleId} instead. */
 public record ScheduleKey(int topicId, String name) implements Comparable<ScheduleKey> {

@@ -1,9 +1,11 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
 import io.mq.batch.ExpiryHeaders;
 import io.mq.batch.Record;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Names;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
 import java.nio.ByteBuffer;
 

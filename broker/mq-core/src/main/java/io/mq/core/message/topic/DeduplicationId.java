@@ -1,5 +1,9 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Sha256;
+import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

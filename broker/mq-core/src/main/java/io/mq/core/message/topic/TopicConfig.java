@@ -1,7 +1,9 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.Packer;
 import io.mq.core.message.TaggedFields.Marker;
+import io.mq.core.message.Unpacker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -1,6 +1,9 @@
-package io.mq.core.message;
+package io.mq.core.message.group;
 
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Packer;
+import io.mq.core.message.Unpacker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,10 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
 import io.mq.batch.NameEscapes;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Bounds;
+import io.mq.core.message.Names;
 import java.util.Map;
 
 /**

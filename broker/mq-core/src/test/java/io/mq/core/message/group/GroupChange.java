@@ -1,4 +1,4 @@
-package io.mq.core.message;
+package io.mq.core.message.group;
 
 import java.time.Duration;
 import java.util.stream.Stream;

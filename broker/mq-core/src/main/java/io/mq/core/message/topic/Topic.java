@@ -1,5 +1,7 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.SideLogKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,9 @@
-package io.mq.core.message;
+package io.mq.core.message.topic;
 
+import io.mq.core.message.Packer;
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
+import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.Optional;

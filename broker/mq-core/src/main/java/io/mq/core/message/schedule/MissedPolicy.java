@@ -1,4 +1,4 @@
-package io.mq.core.message;
+package io.mq.core.message.schedule;
 
 /** How many of the occurrences that a schedule has missed are published afterwards. */
 public enum MissedPolicy {

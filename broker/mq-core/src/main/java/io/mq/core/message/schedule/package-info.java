@@ -1,0 +1,2 @@
+/** Value types for repeating schedules. */
+package io.mq.core.message.schedule;
