@@ -1,8 +1,8 @@
 package io.mq.kafka;
 
 import io.mq.cluster.jgroups.JGroupsPeers;
-import io.mq.cluster.node.ClusterConfig;
 import io.mq.cluster.node.ClusterNode;
+import io.mq.cluster.peer.ClusterConfig;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.metrics.BrokerListener;

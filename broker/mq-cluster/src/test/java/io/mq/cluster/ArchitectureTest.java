@@ -18,6 +18,11 @@ import java.util.Random;
 @AnalyzeClasses(packages = "io.mq.cluster", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
 
+    /** The packages that coordinate the cluster, on top of the transport and the Raft log. */
+    private static final String[] COORDINATION = {
+        "io.mq.cluster.node", "io.mq.cluster.admin", "io.mq.cluster.loss", "io.mq.cluster.shard", "io.mq.cluster.peer"
+    };
+
     @ArchTest
     static final ArchRule limitsReportThemselves = SharedRules.LIMITS_REPORT_THEMSELVES;
 
@@ -34,7 +39,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule theNodeUsesNeitherJGroupsNorRatisDirectly = noClasses()
             .that()
-            .resideInAPackage("io.mq.cluster.node")
+            .resideInAnyPackage(COORDINATION)
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.mq.cluster.jgroups", "org.jgroups..", "org.apache.ratis.."));
 
@@ -43,7 +48,8 @@ class ArchitectureTest {
             .that()
             .resideInAnyPackage("io.mq.cluster.ratis", "io.mq.cluster.ratisfixes")
             .should()
-            .dependOnClassesThat(resideInAnyPackage("io.mq.cluster.node", "io.mq.cluster.jgroups", "org.jgroups.."));
+            .dependOnClassesThat(
+                    resideInAnyPackage(COORDINATION).or(resideInAnyPackage("io.mq.cluster.jgroups", "org.jgroups..")));
 
     @ArchTest
     static final ArchRule placementUsesOnlyBasicJdkTypes = classes()

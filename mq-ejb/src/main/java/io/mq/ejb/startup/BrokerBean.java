@@ -1,9 +1,9 @@
 package io.mq.ejb.startup;
 
 import io.mq.cluster.jgroups.JGroupsPeers;
-import io.mq.cluster.node.ClusterConfig;
-import io.mq.cluster.node.ClusterIdentity;
 import io.mq.cluster.node.ClusterNode;
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.ClusterIdentity;
 import io.mq.cluster.ratisfixes.RatisGlobals;
 import io.mq.core.access.SignIn;
 import io.mq.core.broker.Broker;

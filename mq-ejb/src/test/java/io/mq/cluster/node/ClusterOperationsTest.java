@@ -6,6 +6,8 @@ import static io.mq.core.error.ExpectedErrors.reason;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.peer.NodeState;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.broker.Broker;

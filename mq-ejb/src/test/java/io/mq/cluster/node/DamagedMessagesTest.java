@@ -9,6 +9,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.shard.RaftSnapshotOffer;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.fetch.Fetched;

@@ -1,5 +1,9 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.peer.Peers;
 import io.mq.core.command.FeatureLevels;
 import java.io.IOException;
 import java.time.Duration;

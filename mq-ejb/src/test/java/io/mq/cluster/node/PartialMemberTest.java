@@ -5,6 +5,10 @@ import static io.mq.cluster.node.LocalCluster.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.loss.LossMonitor;
+import io.mq.cluster.peer.ClusterIdentity;
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.peer.NodeState;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.broker.Broker;
 import io.mq.core.message.topic.TopicConfig;

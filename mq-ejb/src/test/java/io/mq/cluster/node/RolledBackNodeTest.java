@@ -6,6 +6,7 @@ import static io.mq.core.error.ExpectedErrors.type;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mq.cluster.peer.NodeRequest;
 import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.core.file.ForwardingDisk;
 import io.mq.core.file.NioDisk;

@@ -3,8 +3,8 @@ package io.mq.system;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.jgroups.JGroupsPeers;
-import io.mq.cluster.node.ClusterConfig;
 import io.mq.cluster.node.ClusterNode;
+import io.mq.cluster.peer.ClusterConfig;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.NodeMembership;

@@ -1,6 +1,6 @@
 package io.mq.cluster.jgroups;
 
-import io.mq.cluster.node.ClusterConfig;
+import io.mq.cluster.peer.ClusterConfig;
 import io.mq.core.config.ClusterSeeds;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.StartupException;

@@ -1,8 +1,8 @@
 package io.mq.cluster.jgroups;
 
-import io.mq.cluster.node.ClusterConfig;
-import io.mq.cluster.node.NodeInfo;
-import io.mq.cluster.node.Peers;
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.Peers;
 import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;

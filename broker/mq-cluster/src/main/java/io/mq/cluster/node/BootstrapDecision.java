@@ -1,5 +1,7 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.NodeInfo;
 import io.mq.core.config.ClusterSeeds;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.util.List;

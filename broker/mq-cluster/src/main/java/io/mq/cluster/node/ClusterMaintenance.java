@@ -1,12 +1,18 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.election.ElectionDiagnosis;
-import io.mq.cluster.node.ClusterIdentity.Standing;
 import io.mq.cluster.node.ReplicaMaintenance.Availability;
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.ClusterIdentity;
+import io.mq.cluster.peer.ClusterIdentity.Standing;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.PeerStates;
+import io.mq.cluster.peer.Peers;
 import io.mq.cluster.ratis.RatisConnections;
 import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.rollback.RollbackDetector;
+import io.mq.cluster.shard.ShardComponents;
 import io.mq.core.broker.SignInGuard;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.command.FeatureLevels;

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.ratis.ShardReplica;
+import io.mq.cluster.shard.ShardComponents;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
-import io.mq.cluster.node.PeerStates.Sample;
+import io.mq.cluster.peer.PeerStates;
+import io.mq.cluster.peer.PeerStates.Sample;
 import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.file.FsyncLatency;

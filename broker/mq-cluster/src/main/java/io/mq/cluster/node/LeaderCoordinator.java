@@ -1,5 +1,10 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodePoll;
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.peer.NodeState;
+import io.mq.cluster.peer.Peers;
 import io.mq.cluster.placement.LeaderPlacement;
 import io.mq.cluster.placement.Nomination;
 import io.mq.cluster.placement.ShardReplicas;

@@ -1,7 +1,10 @@
 package io.mq.cluster.node;
 
-import io.mq.cluster.node.PeerStates.Sample;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.PeerStates;
+import io.mq.cluster.peer.PeerStates.Sample;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.shard.ShardComponents;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.NodeAddresses;
 import java.io.IOException;

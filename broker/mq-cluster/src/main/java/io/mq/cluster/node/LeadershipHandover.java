@@ -1,6 +1,9 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.Peers;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.shard.ShardComponents;
 import io.mq.cluster.thread.ClusterThreads;
 import java.io.IOException;
 import java.lang.System.Logger;

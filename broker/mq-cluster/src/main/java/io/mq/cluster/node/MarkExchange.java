@@ -1,5 +1,9 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodePoll;
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.peer.Peers;
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.rollback.RollbackDetector;

@@ -1,8 +1,17 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.loss.LossMonitor;
+import io.mq.cluster.loss.LostOffsets;
+import io.mq.cluster.peer.ClusterIdentity;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.peer.NodeState;
 import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardMembership;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.shard.ChecksumMonitor;
+import io.mq.cluster.shard.ReplicaSegments;
+import io.mq.cluster.shard.ShardComponents;
 import io.mq.core.broker.client.ClientDescription;
 import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.group.IdleGroup;

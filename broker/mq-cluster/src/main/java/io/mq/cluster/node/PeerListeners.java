@@ -1,5 +1,7 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.Peers;
 import io.mq.core.cluster.KafkaDirectory;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.PeerStates;
 import io.mq.cluster.ratis.RatisConnections;
 import java.io.IOException;
 import java.util.HashSet;

@@ -1,6 +1,12 @@
 package io.mq.cluster.node;
 
-import io.mq.cluster.node.ClusterIdentity.Standing;
+import io.mq.cluster.peer.ClusterIdentity;
+import io.mq.cluster.peer.ClusterIdentity.Standing;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.peer.NodeState;
+import io.mq.cluster.peer.PeerStates;
+import io.mq.cluster.peer.Peers;
 import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardStatus;
 import java.io.IOException;

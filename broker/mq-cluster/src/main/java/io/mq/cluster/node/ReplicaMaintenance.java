@@ -1,10 +1,17 @@
 package io.mq.cluster.node;
 
-import io.mq.cluster.node.ClusterIdentity.Standing;
-import io.mq.cluster.node.PeerStates.Sample;
+import io.mq.cluster.loss.LossMonitor;
+import io.mq.cluster.peer.ClusterIdentity;
+import io.mq.cluster.peer.ClusterIdentity.Standing;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.peer.PeerStates;
+import io.mq.cluster.peer.PeerStates.Sample;
+import io.mq.cluster.peer.Peers;
 import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardReplica.Progress;
 import io.mq.cluster.ratis.ShardStatus;
+import io.mq.cluster.shard.ShardComponents;
 import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.error.Deadlines;

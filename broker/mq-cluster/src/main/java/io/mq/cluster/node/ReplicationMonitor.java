@@ -1,6 +1,8 @@
 package io.mq.cluster.node;
 
-import io.mq.cluster.node.PeerStates.Sample;
+import io.mq.cluster.peer.ClusterIdentity;
+import io.mq.cluster.peer.NodeState;
+import io.mq.cluster.peer.PeerStates.Sample;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.ClusterDescription;
 import io.mq.core.cluster.ClusterDescription.Role;

@@ -1,6 +1,8 @@
 package io.mq.cluster.node;
 
-import io.mq.cluster.node.ClusterIdentity.Standing;
+import io.mq.cluster.peer.ClusterIdentity;
+import io.mq.cluster.peer.ClusterIdentity.Standing;
+import io.mq.cluster.peer.PeerStates;
 import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.rollback.RollbackDetector;
 import java.io.IOException;

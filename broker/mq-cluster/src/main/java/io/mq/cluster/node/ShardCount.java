@@ -1,5 +1,8 @@
 package io.mq.cluster.node;
 
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.Peers;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.storage.directory.DataDirectory;

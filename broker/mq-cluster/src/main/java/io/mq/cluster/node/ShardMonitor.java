@@ -1,7 +1,8 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.election.ElectionHistory;
-import io.mq.cluster.node.PeerStates.Sample;
+import io.mq.cluster.peer.PeerStates;
+import io.mq.cluster.peer.PeerStates.Sample;
 import io.mq.cluster.ratis.ElectionTimeout;
 import io.mq.cluster.ratis.ShardReplica;
 import io.mq.cluster.ratis.ShardStatus;

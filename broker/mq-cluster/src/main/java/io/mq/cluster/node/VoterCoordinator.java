@@ -1,6 +1,10 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.node.ReplicationMonitor.Findings;
+import io.mq.cluster.peer.ClusterIdentity;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodeRequest;
+import io.mq.cluster.peer.Peers;
 import io.mq.cluster.placement.ShardVoters;
 import io.mq.cluster.placement.VoterChange;
 import io.mq.cluster.placement.VoterPlacement;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.LoopbackPorts;
-import io.mq.cluster.node.ClusterConfig;
-import io.mq.cluster.node.ClusterConfigs;
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.ClusterConfigs;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.StartupException;
 import io.mq.core.tls.LiveCertificates;

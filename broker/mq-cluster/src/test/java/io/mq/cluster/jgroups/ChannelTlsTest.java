@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.LoopbackPorts;
-import io.mq.cluster.node.ClusterConfig;
-import io.mq.cluster.node.ClusterConfigs;
-import io.mq.cluster.node.NodeInfo;
-import io.mq.cluster.node.NodeInfos;
-import io.mq.cluster.node.Peers;
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.ClusterConfigs;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodeInfos;
+import io.mq.cluster.peer.Peers;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.tls.LiveCertificates;
 import io.mq.core.tls.TestAuthority;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.LoopbackPorts;
-import io.mq.cluster.node.ClusterConfigs;
+import io.mq.cluster.peer.ClusterConfigs;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,10 @@ package io.mq.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.ClusterConfigs;
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodeInfos;
 import io.mq.core.access.SignIn;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.SocketAddresses.HostAndPort;

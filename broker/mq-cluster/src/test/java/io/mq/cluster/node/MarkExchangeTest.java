@@ -2,6 +2,9 @@ package io.mq.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodeInfos;
+import io.mq.cluster.peer.Peers;
 import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.core.file.NioDisk;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.mq.system.released;
 
 import com.google.common.io.Closer;
 import io.mq.cluster.jgroups.JGroupsPeers;
-import io.mq.cluster.node.ClusterConfig;
-import io.mq.cluster.node.ClusterIdentity;
 import io.mq.cluster.node.ClusterNode;
+import io.mq.cluster.peer.ClusterConfig;
+import io.mq.cluster.peer.ClusterIdentity;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.shard.BrokerPlatform;

@@ -1,6 +1,6 @@
 package io.mq.embedded.internal.node;
 
-import io.mq.cluster.node.ClusterIdentity;
+import io.mq.cluster.peer.ClusterIdentity;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.shard.BrokerPlatform;

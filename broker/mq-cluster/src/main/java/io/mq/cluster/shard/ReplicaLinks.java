@@ -1,0 +1,93 @@
+package io.mq.cluster.shard;
+
+import io.mq.cluster.peer.ClusterIdentity;
+import io.mq.cluster.peer.Peers;
+import io.mq.cluster.ratis.ProposalRoute;
+import io.mq.cluster.ratis.ShardEvents;
+import io.mq.cluster.ratis.ShardReplica;
+import io.mq.core.command.LogPosition;
+import io.mq.core.journal.CatchUpLimits;
+import io.mq.core.journal.RaftLog.Replica;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Connects a replica's Raft log to the other nodes. Forwards proposals to the leader, and fetches snapshots from the
+ * leader. Created before this node has connected to other nodes.
+ *
+ * <p>Thread-safe.
+ */
+public final class ReplicaLinks implements ShardEvents, ProposalRoute {
+
+    private final ShardReplica replica;
+    private final Supplier<Peers> peers;
+    private final Supplier<ShardComponents> components;
+    private final Executor snapshots;
+    private final Runnable onChange;
+
+    /**
+     * @param peers supplies the connection to the other nodes, or null until this node has connected
+     * @param components supplies the shard's components; called only after the Raft log is open
+     * @param snapshots runs snapshot fetches, which can block for a long time
+     * @param onChange runs when the leader, this replica's role or the set of replicas changes; must not block
+     */
+    public ReplicaLinks(
+            ShardReplica replica,
+            Supplier<Peers> peers,
+            Supplier<ShardComponents> components,
+            Executor snapshots,
+            Runnable onChange) {
+        this.replica = replica;
+        this.peers = peers;
+        this.components = components;
+        this.snapshots = snapshots;
+        this.onChange = onChange;
+    }
+
+    @Override
+    public boolean maySeparatePayloads() {
+        return components.get().data().mayUsePayloadFiles();
+    }
+
+    /** A replay would store the values of deleted keys again, whose tombstones the other replicas may have removed. */
+    @Override
+    public boolean mayReplayCheckpointed() {
+        return components.get().data().state().compactions().all().isEmpty();
+    }
+
+    @Override
+    public boolean isFrozen() {
+        return components.get().data().isFrozen();
+    }
+
+    @Override
+    public CatchUpLimits catchUpLimits(long usableBytes) {
+        return components.get().data().catchUpLimits(usableBytes);
+    }
+
+    @Override
+    public void changed() {
+        onChange.run();
+    }
+
+    @Override
+    public Optional<String> leader() {
+        return replica.leader();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> propose(String leader, byte[] proposal) {
+        Peers current = peers.get();
+        return current == null
+                ? CompletableFuture.failedFuture(new IOException("this node is not connected to its cluster yet"))
+                : current.propose(ClusterIdentity.nodeOf(leader), proposal);
+    }
+
+    @Override
+    public CompletableFuture<LogPosition> fetchSnapshot(String leader, Replica target) {
+        return components.get().fetcher().fetch(ClusterIdentity.nodeOf(leader), target, snapshots);
+    }
+}
