@@ -2,17 +2,10 @@ package io.mq.core.backlog;
 
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.group.SeekCommand;
-import io.mq.core.command.group.SeekEffect;
 import io.mq.core.command.queue.AdmitEarlyCommand;
-import io.mq.core.command.queue.CopyMessagesCommand;
-import io.mq.core.command.queue.CopyMessagesCommand.Purpose;
-import io.mq.core.command.queue.CopyMessagesCommand.Source;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
-import io.mq.core.command.queue.LeaseCommand.Arrival;
 import io.mq.core.command.queue.LeaseCommand.Granted;
-import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.RedriveCommand;
 import io.mq.core.command.queue.SettleCommand;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
@@ -21,30 +14,26 @@ import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.command.transaction.TransactionParts.AckPart;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Packer;
-import io.mq.core.message.PartitionId;
-import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Unpacker;
 import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.message.topic.Expiry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * The delivery state of one queue group in one partition. The backlog covers the messages that the group has read from
- * the log, which are those below offset {@link #next}, and those that it has admitted early. It keeps a {@link Slot} for each unsettled or dead message, and
- * nothing for a completed message.
+ * the log, as its {@link ReadPosition} records. It keeps a {@link Slot} for each unsettled or dead message, and nothing
+ * for a completed message.
+ *
+ * <p>This class applies the commands that deliver messages. The other operations are grouped by subject, in the objects
+ * that {@link #items}, {@link #retention}, {@link #seek} and similar methods return. They all share this object's lock.
  *
  * <p>Only the state machine's thread changes a backlog. Any thread may read it.
  */
@@ -64,77 +53,16 @@ public final class Backlog {
      */
     static final int MAPS_HEAP_BYTES = 5 * ShrinkingMap.HEAP_BYTES;
 
-    private static final List<Status> UNSETTLED =
-            Arrays.stream(Status.values()).filter(status -> !status.isDead()).toList();
-
     private final QueueId id;
     private final Slots slots;
     private final KeyOrder order;
     private final RedriveJob job;
     private final CircuitBreaker circuitBreaker = new CircuitBreaker();
     private final History history = new History();
+    private final ReadPosition position;
+    private final Admissions admissions;
     private final Transitions transitions;
-    private final EarlyOffsets early = new EarlyOffsets();
-    private final UnreadBatches unreadBatches = new UnreadBatches();
-
-    /** The first offset that the queue has not read. */
-    private long next;
-
-    /**
-     * The {@code log} and {@code start} arguments of the last call to {@link #recordsToCopy}. If the next call has the same
-     * arguments, it resumes scanning at offset {@link #resumeScanOffset} instead of starting over. Both fields are only a
-     * local cache, and are not replicated.
-     */
-    private Place lastLimit;
-
-    private long resumeScanOffset;
-
-    /** The number of seeks since this object was created. Not replicated. */
-    private int seeks;
-
-    /**
-     * A summary of the backlog, used to plan the next lease command.
-     *
-     * @param allowance the number of messages that the circuit breaker allows to be leased
-     * @param heldMax the limit on unsettled messages for the consumer that receives the first ready message; see
-     *     {@link Granted#heldMax}
-     * @param isDue whether a lease, delay or TTL may have expired, or a redrive may be ready for its next messages
-     * @param early the part of the counts that was admitted early
-     */
-    public record BacklogSummary(
-            long next,
-            int ready,
-            int leased,
-            int blocked,
-            int open,
-            int allowance,
-            int heldMax,
-            boolean isDue,
-            Early early) {
-        public record Early(int ready, int blocked, int open) {
-            static final Early NONE = new Early(0, 0, 0);
-        }
-
-        /** Leaves out the messages that were admitted early, which must not keep the queue from reading older ones. */
-        public BacklogSummary withoutEarly() {
-            return early.open == 0
-                    ? this
-                    : new BacklogSummary(
-                            next,
-                            ready - early.ready,
-                            leased,
-                            blocked - early.blocked,
-                            open - early.open,
-                            allowance,
-                            heldMax,
-                            isDue,
-                            Early.NONE);
-        }
-
-        public boolean isCircuitOpen() {
-            return allowance < Integer.MAX_VALUE;
-        }
-    }
+    private final BacklogRetention retention;
 
     public record AckEffect(long memberId, boolean unblocksKey) {}
 
@@ -144,16 +72,47 @@ public final class Backlog {
         this.order = new KeyOrder(slots);
         this.job = new RedriveJob(slots);
         this.transitions = new Transitions(id.partition(), slots, order, circuitBreaker, history, job);
+        this.position = new ReadPosition(slots, history);
+        this.admissions = new Admissions(slots, order, position, history);
+        this.retention = new BacklogRetention(this, id.partition(), slots, order, position, transitions);
     }
 
     public static Backlog beginning(QueueId id, long offset) {
         Backlog backlog = new Backlog(id, new Slots());
-        backlog.advanceTo(offset, DeliveryState.SKIPPED);
+        backlog.position.advanceTo(offset, DeliveryState.SKIPPED);
         return backlog;
     }
 
     public QueueId id() {
         return id;
+    }
+
+    public BacklogItems items() {
+        return new BacklogItems(this, id.partition(), slots, order);
+    }
+
+    public BacklogBypass bypass() {
+        return new BacklogBypass(this, id, slots, order, position, history);
+    }
+
+    public BacklogCopies copies() {
+        return new BacklogCopies(this, id.partition(), slots);
+    }
+
+    public BacklogProgress progress() {
+        return new BacklogProgress(this, slots, position, history, admissions, transitions);
+    }
+
+    public BacklogPurge purge() {
+        return new BacklogPurge(this, id.partition(), slots, position, transitions);
+    }
+
+    public BacklogRetention retention() {
+        return retention;
+    }
+
+    public BacklogSeek seek() {
+        return new BacklogSeek(this, slots, order, position, transitions, circuitBreaker, purge());
     }
 
     // --- commands ---
@@ -189,18 +148,18 @@ public final class Backlog {
 
     /** Notes a new batch of the partition. Returns whether that has changed the backlog. */
     public synchronized boolean appended(long baseOffset, RecordBatch batch) {
-        boolean isNear = baseOffset - next < UnreadBatches.DISTANCE_MAX;
+        boolean isNear = baseOffset - position.next() < UnreadBatches.DISTANCE_MAX;
         if (isNear) {
-            unreadBatches.add(baseOffset, batch);
+            position.unreadBatches.add(baseOffset, batch);
         }
         return isNear;
     }
 
     public synchronized List<List<Granted>> lease(LeaseCommand command) {
-        if (!command.admission().assumedBatches().stream().allMatch(unreadBatches::contains)) {
+        if (!command.admission().assumedBatches().stream().allMatch(position.unreadBatches::contains)) {
             return Collections.nCopies(command.demands().size(), List.of());
         }
-        admit(command.admission(), command.now());
+        admissions.admit(command.admission(), command.now());
         transitions.leaseTimes.extendAfterOutage(command.resumedAt(), command.now());
         transitions.advanceTime(command.now(), command.retries());
         return command.demands().stream()
@@ -208,85 +167,8 @@ public final class Backlog {
                 .toList();
     }
 
-    private void admit(Admission admission, long now) {
-        if (admission.from() > next) {
-            // Ignore these messages, because a seek has rewound the queue since they were read from the log. Adding
-            // them would skip the offsets from next up to admission.from().
-            return;
-        }
-        boolean isReread =
-                admission.from() < next && UnreadableRanges.tryRemove(slots, admission.from(), admission.to());
-        long position = isReread ? admission.from() : next;
-        slots.setEarlyFrom(Math.max(next, admission.to()));
-        for (Arrival arrival : admission.arrivals()) {
-            if (arrival.end() <= position) {
-                continue;
-            }
-            passOver(position, arrival.offset(), DeliveryState.FILTERED);
-            if (arrival.isUnreadable()) {
-                // Another command may have added the start of the range.
-                long from = Math.max(position, arrival.offset());
-                early.forEachGap(
-                        from,
-                        arrival.end(),
-                        (start, end) ->
-                                UnreadableRanges.add(slots, Arrival.unreadable(start, end, arrival.appendedAt()), now));
-            } else if (!early.contains(arrival.offset())) {
-                add(arrival, !isReread);
-            }
-            position = arrival.end();
-        }
-        passOver(position, admission.to(), DeliveryState.FILTERED);
-        moveTo(Math.max(next, Math.max(position, admission.to())));
-    }
-
     public synchronized boolean admitEarly(AdmitEarlyCommand command) {
-        if (command.from() > next
-                || !command.predecessors().stream().allMatch(this::hasRead)
-                || command.bypass().filter(bypass()::isOutdated).isPresent()) {
-            return false;
-        }
-        for (Arrival arrival : command.arrivals()) {
-            if (!hasRead(arrival.offset())) {
-                early.add(arrival.offset());
-                add(arrival, false);
-            }
-        }
-        command.bypass().ifPresent(part -> bypass().apply(part, command.arrivals()));
-        moveTo(next);
-        return true;
-    }
-
-    void add(Arrival arrival, boolean isInOrder) {
-        Slot slot = new Slot(arrival.offset(), arrival.key(), arrival.appendedAt(), arrival.bytes());
-        // Selectors examine messages in offset order, and out of order only those that were parked.
-        slot.status = isInOrder ? Status.BLOCKED : Status.PARKED;
-        order.add(slot, attributesOf(arrival));
-    }
-
-    /** Records the final state of the messages in a range that never enter the backlog. */
-    void passOver(long fromInclusive, long toExclusive, DeliveryState why) {
-        if (fromInclusive < toExclusive) {
-            early.forEachGap(fromInclusive, toExclusive, (start, end) -> history.add(start, end, why));
-        }
-    }
-
-    private void moveTo(long offset) {
-        next = early.nextAbsent(offset);
-        early.removeBelow(next);
-        unreadBatches.readUpTo(next);
-        slots.setEarlyFrom(next);
-    }
-
-    private static MessageAttributes attributesOf(Arrival arrival) {
-        return arrival.ttlMillis() == 0
-                ? MessageAttributes.NONE
-                : MessageAttributes.expiring(arrival.appendedAt() + arrival.ttlMillis());
-    }
-
-    void advanceTo(long offset, DeliveryState why) {
-        passOver(next, offset, why);
-        moveTo(Math.max(next, offset));
+        return admissions.admitEarly(command);
     }
 
     public synchronized List<Optional<DeliveryState>> settle(SettleCommand command) {
@@ -302,18 +184,15 @@ public final class Backlog {
     }
 
     private Optional<DeliveryState> cancel(MessageSettlement settlement, SettleCommand command) {
-        Optional<DeliveryState> state = hasReadUnderLock(settlement.offset())
-                ? transitions.settle(settlement, command.now(), command.retries())
-                : Optional.of(skipUnread(settlement.offset()));
+        Optional<DeliveryState> state = Optional.of(DeliveryState.SKIPPED);
+        if (position.hasRead(settlement.offset())) {
+            state = transitions.settle(settlement, command.now(), command.retries());
+        } else {
+            position.passOverEarly(settlement.offset(), DeliveryState.SKIPPED);
+            position.advancePastEarly();
+        }
         state.ifPresent(skipped -> history.countCancellation());
         return state;
-    }
-
-    private DeliveryState skipUnread(long offset) {
-        passOver(offset, offset + 1, DeliveryState.SKIPPED);
-        early.add(offset);
-        moveTo(next);
-        return DeliveryState.SKIPPED;
     }
 
     /**
@@ -326,158 +205,6 @@ public final class Backlog {
         }
         job.take(command.now()).forEach(transitions::requeue);
         return (int) job.progress().remaining();
-    }
-
-    public synchronized boolean accepts(CopyMessagesCommand command) {
-        Predicate<Source> fits = source -> fits(source, command.purpose());
-        return command.purpose() == Purpose.KEEP
-                ? command.sources().stream().anyMatch(fits)
-                : command.sources().stream().allMatch(fits);
-    }
-
-    private boolean fits(Source source, Purpose purpose) {
-        Slot slot = slots.find(source.offset());
-        if (slot == null || slot.isRange()) {
-            return false;
-        }
-        boolean isContent = slot.content(id.partition()).equals(source.content());
-        return switch (purpose) {
-            case DEAD_LETTER -> isContent && slot.status == Status.DEAD_LETTER_PENDING;
-            case EDIT -> isContent && slot.status.isEditable();
-            case KEEP -> isContent || isOriginal(slot, source);
-        };
-    }
-
-    private static boolean isOriginal(Slot slot, Source source) {
-        return slot.attributes().original().equals(Optional.of(source.content()));
-    }
-
-    /**
-     * Called after a copy command has appended its records to the target log. Updates each copied message with the
-     * location of its copy.
-     *
-     * @param baseOffset the offset at which the command's batch was appended
-     */
-    public synchronized void copied(CopyMessagesCommand command, long baseOffset) {
-        long offset = baseOffset;
-        for (Source source : command.sources()) {
-            Place copy = new Place(command.target(), offset++);
-            if (!fits(source, command.purpose())) {
-                continue;
-            }
-            Slot slot = slots.find(source.offset());
-            if (isOriginal(slot, source)) {
-                slots.setAttributes(slot, slot.attributes().originalAt(copy));
-                continue;
-            }
-            slot.bytes = source.bytes();
-            switch (command.purpose()) {
-                case DEAD_LETTER -> {
-                    slots.change(slot, Status.DEAD_LETTERED, slot.time);
-                    slots.setAttributes(slot, slot.attributes().deadLettered(copy));
-                }
-                case EDIT -> slots.setAttributes(slot, slot.attributes().edited(source.content(), copy));
-                case KEEP -> slots.setAttributes(slot, slot.attributes().contentAt(copy));
-            }
-        }
-    }
-
-    /**
-     * Applies a seek in the mode {@link SeekCommand.Mode#MOVE}. All messages from the offset on will be read from the log
-     * anew. Earlier messages that are still unsettled are skipped. Earlier dead messages stay in the backlog.
-     */
-    public synchronized void seek(long offset) {
-        UnreadableRanges.splitAt(slots, offset);
-        slots.all()
-                .filter(slot -> slot.offset >= offset || !slot.status.isDead())
-                .toList()
-                .forEach(slot -> transitions.end(slot, DeliveryState.SKIPPED));
-        advanceTo(offset, DeliveryState.SKIPPED);
-        history.forgetFrom(offset);
-        seeks++;
-        circuitBreaker.reset();
-        early.removeBelow(Long.MAX_VALUE);
-        moveTo(offset);
-    }
-
-    /** @param logStart limits the replay, because retention may have passed the offset since the seek was requested */
-    public synchronized SeekEffect seek(long offset, SeekCommand.Mode mode, long logStart) {
-        long replayFrom = Math.max(offset, logStart);
-        SeekEffect effect = previewSeek(offset, mode, replayFrom);
-        if (mode.skips()) {
-            purge().skip(offset);
-        }
-        if (mode.replays()) {
-            replay(replayFrom);
-        }
-        circuitBreaker.reset();
-        return effect;
-    }
-
-    /**
-     * Makes the messages from an offset on unread. Those that {@linkplain #staysInReplay stay} count as admitted early,
-     * so the queue passes over them.
-     */
-    private void replay(long offset) {
-        UnreadableRanges.splitAt(slots, offset);
-        slots.from(offset).filter(slot -> !staysInReplay(slot)).toList().forEach(order::remove);
-        early.removeFrom(offset);
-        slots.from(offset).forEach(slot -> early.add(slot.offset));
-        history.replayFrom(offset);
-        seeks++;
-        moveTo(Math.min(next, offset));
-    }
-
-    /**
-     * Returns whether reading a message from the log again would undo a decision about it, or lose an edit. Any other
-     * message must start anew, or it would overtake the replayed messages of its key.
-     */
-    private static boolean staysInReplay(Slot slot) {
-        return !slot.isRange()
-                && (slot.status.isParkedOrDead() || slot.attributes().copy().isPresent());
-    }
-
-    public synchronized SeekEffect previewSeek(long offset, SeekCommand.Mode mode) {
-        return previewSeek(offset, mode, offset);
-    }
-
-    private SeekEffect previewSeek(long offset, SeekCommand.Mode mode, long replayFrom) {
-        long before = purge().lossBySkip(offset).unread();
-        SeekEffect effect = new SeekEffect(0, mode.skips() ? before : 0, mode.skips() ? 0 : before, 0, 0, 0);
-        if (!mode.replays()) {
-            return effect;
-        }
-        long read = countRead() - (replayFrom - countUnreadBelow(replayFrom));
-        Slot first = slots.covering(replayFrom);
-        return slots.from(first == null ? replayFrom : first.offset)
-                .map(slot -> effectOfReplay(slot, replayFrom))
-                .reduce(effect.plus(new SeekEffect(read, 0, 0, 0, 0, 0)), SeekEffect::plus);
-    }
-
-    /** The count of repeated messages is negative, because it takes the slot out of those that were read. */
-    private static SeekEffect effectOfReplay(Slot slot, long replayFrom) {
-        boolean stays = staysInReplay(slot);
-        boolean isDead = slot.status.isDead();
-        boolean hasBegun = slot.hold != null || slot.attempts > 0;
-        return new SeekEffect(
-                Math.max(slot.offset, replayFrom) - slot.end(),
-                0,
-                0,
-                !stays && hasBegun ? 1 : 0,
-                stays && !isDead ? 1 : 0,
-                isDead ? 1 : 0);
-    }
-
-    public BacklogBypass bypass() {
-        return new BacklogBypass(this, slots, order, early, history);
-    }
-
-    public BacklogProgress progress() {
-        return new BacklogProgress(this, slots, early, transitions);
-    }
-
-    public BacklogPurge purge() {
-        return new BacklogPurge(this, slots, transitions);
     }
 
     // --- transactions ---
@@ -500,125 +227,6 @@ public final class Backlog {
         acks.messages().forEach(ack -> transitions.rollBack(ack, now, acks.retries()));
     }
 
-    // --- retention ---
-
-    /**
-     * Returns the offset of the first record in {@code log} that this queue still needs, or {@link Long#MAX_VALUE} if
-     * it needs none. Retention must not delete that record until it has been copied.
-     */
-    public synchronized long firstNeeded(PartitionId log) {
-        return needed(log, Long.MAX_VALUE, 0)
-                .mapToLong(need -> need.place.offset())
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
-
-    /**
-     * Returns up to {@code max} records that must be copied before the log can be truncated to {@code start}. The
-     * {@link Item#content} of each item is the location of the record to copy.
-     */
-    public synchronized List<Item> recordsToCopy(PartitionId log, long start, int max) {
-        Place limit = new Place(log, start);
-        long from = limit.equals(lastLimit) ? resumeScanOffset : 0;
-        List<Item> items = recordsToCopy(log, start, max, from);
-        items = items.isEmpty() && from > 0 ? recordsToCopy(log, start, max, 0) : items;
-        lastLimit = limit;
-        resumeScanOffset = items.isEmpty() ? 0 : items.get(0).offset();
-        return items;
-    }
-
-    private List<Item> recordsToCopy(PartitionId log, long start, int max, long fromOffset) {
-        return needed(log, start, fromOffset)
-                .filter(need -> !isDroppedByTruncation(need.slot, log, start))
-                .limit(max)
-                .map(need -> itemOf(need.slot, need.place))
-                .toList();
-    }
-
-    private record Need(Slot slot, Place place) {}
-
-    private Stream<Need> needed(PartitionId log, long start, long fromOffset) {
-        return slots.from(fromOffset).mapMulti((slot, needs) -> {
-            Place content = slot.content(id.partition());
-            if (content.isBefore(log, start) && needsRecord(slot)) {
-                needs.accept(new Need(slot, content));
-            }
-            slot.attributes()
-                    .original()
-                    .filter(original -> original.isBefore(log, start))
-                    .ifPresent(original -> needs.accept(new Need(slot, original)));
-        });
-    }
-
-    /**
-     * Returns whether the message leaves the backlog when {@code log} is truncated to {@code start}. A dead-lettered
-     * message leaves when its dead letter is deleted, even if an edited copy still exists.
-     */
-    boolean isDroppedByTruncation(Slot slot, PartitionId log, long start) {
-        return slot.status == Status.DEAD_LETTERED
-                ? slot.attributes().deadLetter().orElseThrow().isBefore(log, start)
-                : slot.content(id.partition()).isBefore(log, start) && !needsRecord(slot);
-    }
-
-    /**
-     * Returns whether the message's record must be copied before retention deletes it. That is the case if a consumer
-     * has tried to process the message, if the message is blocked by one that needs a copy, or if the record is itself
-     * a copy. A dead-lettered message needs a copy only in the last case.
-     */
-    private boolean needsRecord(Slot slot) {
-        return slot.attributes().copy().isPresent()
-                || switch (slot.status) {
-                    case READY -> slot.attempts > 0;
-                    case BLOCKED -> slot.attempts > 0 || needsRecord(order.blocker(slot));
-                    case PARKED -> !slot.isRange();
-                    case LEASED, DELAYED, DEAD_LETTER_PENDING, PREPARED -> true;
-                    case DEAD_LETTERED -> false;
-                };
-    }
-
-    /**
-     * Drops the messages that are lost when a log is truncated to {@code start}. The log may be the partition itself, a
-     * side log or the dead-letter partition.
-     */
-    public synchronized void truncated(PartitionId log, long start) {
-        if (log.equals(id.partition())) {
-            UnreadableRanges.splitAt(slots, start);
-        }
-        slots.all()
-                .filter(slot -> isDroppedByTruncation(slot, log, start))
-                .toList()
-                .forEach(slot ->
-                        transitions.end(slot, slot.status.isDead() ? DeliveryState.DEAD : DeliveryState.REMOVED));
-        if (log.equals(id.partition())) {
-            advanceTo(start, DeliveryState.REMOVED);
-        }
-    }
-
-    /**
-     * Updates the backlog after a partition of the dead-letter topic has been deleted. Dead messages whose dead letters
-     * were in that partition are dropped. Redriven messages stay in the queue. Those that took their content from a
-     * deleted dead letter now use their original record in the source topic, if it still exists.
-     */
-    public synchronized void deadLettersDeleted(PartitionId log) {
-        truncated(log, Long.MAX_VALUE);
-        slots.all()
-                .filter(slot -> slot.attributes()
-                        .deadLetter()
-                        .filter(deadLetter -> deadLetter.log().equals(log))
-                        .isPresent())
-                .forEach(slot -> slots.setAttributes(slot, slot.attributes().withoutDeadLetters(log)));
-    }
-
-    /** Returns the offset of the first dead letter in {@code log} that can be redriven, or {@link Long#MAX_VALUE}. */
-    public synchronized long firstDeadLetter(PartitionId log) {
-        return slots.from(Status.DEAD_LETTERED, 0)
-                .map(slot -> slot.attributes().deadLetter().orElseThrow())
-                .filter(place -> place.log().equals(log))
-                .mapToLong(Place::offset)
-                .min()
-                .orElse(Long.MAX_VALUE);
-    }
-
     public synchronized void replacePlainReason(long offset, String reason) {
         Slot slot = slots.find(offset);
         if (slot != null && slot.attributes().hasPlainReason()) {
@@ -629,57 +237,44 @@ public final class Backlog {
     // --- views ---
 
     public synchronized long next() {
-        return next;
+        return position.next();
     }
 
     /** Returns whether the message at an offset is in the backlog, or has left it. */
     public synchronized boolean hasRead(long offset) {
-        return hasReadUnderLock(offset);
+        return position.hasRead(offset);
     }
 
     /** Returns whether the message at an offset has left the backlog, so that a replay would deliver it again. */
     public synchronized boolean isFinished(long offset) {
-        return hasReadUnderLock(offset) && slots.covering(offset) == null;
-    }
-
-    /** For callers that hold the lock, and ask for every message. */
-    boolean hasReadUnderLock(long offset) {
-        return offset < next || early.contains(offset);
+        return position.hasRead(offset) && slots.covering(offset) == null;
     }
 
     /** Returns the number of messages that the queue has read or passed. */
     public synchronized long countRead() {
-        return next + early.size();
+        return position.countRead();
     }
 
     public synchronized long countUnreadBelow(long offset) {
-        return offset <= next ? 0 : offset - next - early.countBelow(offset);
+        return position.countUnreadBelow(offset);
     }
 
     /** Returns the offset before which all messages are done or dead. */
     public synchronized long firstUnsettled() {
-        return Math.min(next, oldest().map(Item::offset).orElse(next));
-    }
-
-    /** Returns the oldest message in the backlog that is neither done nor dead. */
-    public synchronized Optional<Item> oldest() {
-        return UNSETTLED.stream()
-                .map(slots::first)
-                .filter(Objects::nonNull)
-                .min(Comparator.comparingLong(slot -> slot.offset))
-                .map(this::itemOf);
+        Slot oldest = slots.firstUnsettled();
+        return oldest == null ? position.next() : Math.min(position.next(), oldest.offset);
     }
 
     public synchronized BacklogSummary summary(long now, RetryPolicy retries) {
         Slot first = slots.first(Status.READY);
         int open = 0;
         int openEarly = 0;
-        for (Status status : UNSETTLED) {
+        for (Status status : Slots.UNSETTLED) {
             open += slots.count(status);
             openEarly += slots.countEarly(status);
         }
         return new BacklogSummary(
-                next,
+                position.next(),
                 slots.count(Status.READY),
                 slots.count(Status.LEASED),
                 slots.count(Status.BLOCKED),
@@ -695,92 +290,15 @@ public final class Backlog {
     }
 
     public synchronized int seeks() {
-        return seeks;
+        return position.seeks();
     }
 
     public synchronized Lookahead lookahead(Admission admission) {
-        return new Lookahead(this, slots, order, admission);
-    }
-
-    /** Returns the message at an offset, or the unreadable range that contains it. */
-    public synchronized Optional<Item> find(long offset) {
-        return Optional.ofNullable(slots.covering(offset)).map(this::itemOf);
-    }
-
-    /** Predicts the state of a message that is not in the backlog yet: ready, or blocked by one that is. */
-    public synchronized Item preview(Arrival arrival) {
-        OptionalLong behind = order.firstOf(arrival.key()).stream()
-                .mapToLong(first -> first.offset)
-                .filter(first -> first < arrival.offset())
-                .findAny();
-        return new Item(
-                arrival.offset(),
-                behind.isPresent() ? Status.BLOCKED : Status.READY,
-                0,
-                arrival.appendedAt(),
-                0,
-                Optional.empty(),
-                behind,
-                new Place(id.partition(), arrival.offset()),
-                attributesOf(arrival),
-                Math.min(attributesOf(arrival).expiresAt(), slots.topicExpiry(arrival.appendedAt())),
-                arrival.isUnreadable() ? OptionalLong.of(arrival.end()) : OptionalLong.empty());
-    }
-
-    public synchronized List<Item> list(Status status, long fromOffset, int max) {
-        return slots.from(status, fromOffset).limit(max).map(this::itemOf).toList();
-    }
-
-    /** Returns the messages and ranges that are parked as damaged and end after {@code fromOffset}. */
-    public synchronized List<Item> damaged(long fromOffset, int max) {
-        if (!slots.mayHaveDamaged()) {
-            return List.of();
-        }
-        Slot first = slots.covering(fromOffset);
-        return slots.from(Status.PARKED, first == null ? fromOffset : first.offset)
-                .filter(slot -> slot.attributes().isDamaged())
-                .limit(max)
-                .map(this::itemOf)
-                .toList();
-    }
-
-    /** Returns the messages with a consumer's failure reason that is not encrypted. */
-    public synchronized List<Item> withPlainReason(int max) {
-        return slots.all()
-                .filter(slot -> slot.attributes().hasPlainReason())
-                .limit(slots.plainReasonChars() == 0 ? 0 : max)
-                .map(this::itemOf)
-                .toList();
+        return new Lookahead(this, slots, order, position, admission);
     }
 
     public synchronized long plainReasonChars() {
         return slots.plainReasonChars();
-    }
-
-    public synchronized List<Item> leasedUnder(Predicate<Lease> which) {
-        return slots.from(Status.LEASED, 0)
-                .filter(slot -> which.test(slot.hold.lease()))
-                .map(this::itemOf)
-                .toList();
-    }
-
-    private Item itemOf(Slot slot) {
-        return itemOf(slot, slot.content(id.partition()));
-    }
-
-    private Item itemOf(Slot slot, Place content) {
-        return new Item(
-                slot.offset,
-                slot.status,
-                slot.attempts,
-                slot.appendedAt,
-                slot.time,
-                Optional.ofNullable(slot.hold).map(Slot.Hold::lease),
-                slot.status == Status.BLOCKED ? OptionalLong.of(order.blocker(slot).offset) : OptionalLong.empty(),
-                content,
-                slot.attributes(),
-                slots.expiresAt(slot),
-                slot.isRange() ? OptionalLong.of(slot.end()) : OptionalLong.empty());
     }
 
     /**
@@ -853,8 +371,8 @@ public final class Backlog {
         return slots.footprint()
                 .plus(Footprint.of(fixedBytes
                         + order.heapBytes()
-                        + early.heapBytes()
-                        + unreadBatches.heapBytes()
+                        + position.earlyHeapBytes()
+                        + position.unreadBatches.heapBytes()
                         + history.heapBytes()
                         + circuitBreaker.heapBytes()));
     }
@@ -869,16 +387,16 @@ public final class Backlog {
     /** Returns the pages that may have changed since the last call, by page number. A deleted page maps to empty. */
     public synchronized Map<Long, Optional<ByteBuffer>> takeChanges() {
         Map<Long, Optional<ByteBuffer>> pages = slots.takeChanges();
-        early.takeChanges(pages);
+        position.takeChanges(pages);
         pages.put(HEAD, Optional.of(Packer.pack(out -> {
-            out.add(next);
+            out.add(position.next());
             history.pack(out);
             circuitBreaker.pack(out);
             job.pack(out);
-            boolean packsBatches = !unreadBatches.isEmpty() || history.countsSkips();
+            boolean packsBatches = !position.unreadBatches.isEmpty() || history.countsSkips();
             transitions.leaseTimes.pack(out, history.hasCancellations() || packsBatches);
             history.packCancellations(out, packsBatches);
-            unreadBatches.pack(out, history.countsSkips());
+            position.unreadBatches.pack(out, history.countsSkips());
             history.packSkips(out);
         })));
         return pages;
@@ -886,7 +404,7 @@ public final class Backlog {
 
     /** Returns the numbers of all pages that a checkpoint may contain for this backlog. */
     public synchronized List<Long> pageNumbers() {
-        return Stream.concat(Stream.of(HEAD), Stream.concat(slots.pageNumbers(), early.pageNumbers()))
+        return Stream.concat(Stream.of(HEAD), Stream.concat(slots.pageNumbers(), position.pageNumbers()))
                 .toList();
     }
 
@@ -899,18 +417,13 @@ public final class Backlog {
         });
         Backlog backlog = new Backlog(id, slots);
         Unpacker head = new Unpacker(pages.get(HEAD).duplicate());
-        backlog.moveTo(head.nextLong());
-        pages.forEach((number, page) -> {
-            if (number < HEAD) {
-                backlog.early.load(number, page);
-            }
-        });
+        backlog.position.load(head.nextLong(), pages);
         backlog.history.load(head);
         backlog.circuitBreaker.load(head);
         backlog.job.load(head);
         backlog.transitions.leaseTimes.load(head);
         backlog.history.loadCancellations(head);
-        backlog.unreadBatches.load(head);
+        backlog.position.unreadBatches.load(head);
         backlog.history.loadSkips(head);
         return backlog;
     }

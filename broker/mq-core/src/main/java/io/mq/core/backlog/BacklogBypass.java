@@ -5,30 +5,32 @@ import io.mq.core.command.queue.AdmitEarlyCommand.Bypass;
 import io.mq.core.command.queue.LeaseCommand.Arrival;
 import io.mq.core.command.queue.LeaseCommand.Choice;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
-import io.mq.core.message.DeliveryState;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.group.RetryPolicy;
 import java.util.List;
 import java.util.Optional;
 
-/** Plans and applies the admission of messages that pass busy keys. Only the state machine's thread may apply. */
+/** Plans the admission and the lease of messages that pass busy keys. Thread-safe. */
 public final class BacklogBypass {
-    private final Backlog backlog;
+    private final Object lock;
+    private final QueueId id;
     private final Slots slots;
     private final KeyOrder order;
-    private final EarlyOffsets early;
+    private final ReadPosition position;
     private final History history;
 
-    BacklogBypass(Backlog backlog, Slots slots, KeyOrder order, EarlyOffsets early, History history) {
-        this.backlog = backlog;
+    BacklogBypass(Object lock, QueueId id, Slots slots, KeyOrder order, ReadPosition position, History history) {
+        this.lock = lock;
+        this.id = id;
         this.slots = slots;
         this.order = order;
-        this.early = early;
+        this.position = position;
         this.history = history;
     }
 
     /** Returns the number of a key's unsettled messages in the backlog that are not leased. */
     public int countWaiting(long key) {
-        synchronized (backlog) {
+        synchronized (lock) {
             return order.countWaiting(key);
         }
     }
@@ -39,7 +41,7 @@ public final class BacklogBypass {
      * @param distance how many offsets those keys must be behind the oldest ready message
      */
     public LeaseDemand withTurn(LeaseDemand demand, RetryPolicy retries, int distance) {
-        synchronized (backlog) {
+        synchronized (lock) {
             Slot oldest = slots.first(Status.READY);
             if (oldest == null) {
                 return demand;
@@ -62,18 +64,16 @@ public final class BacklogBypass {
     }
 
     public long nextUnread(long from) {
-        synchronized (backlog) {
-            return early.nextAbsent(Math.max(from, backlog.next()));
+        synchronized (lock) {
+            return position.nextUnread(from);
         }
-    }
-
-    public long countUnreadBelow(long offset) {
-        return backlog.countUnreadBelow(offset);
     }
 
     /** Returns the heap that the queue needs to remember which offsets it has admitted early. */
     public long heapBytes() {
-        return backlog.withLock(early::heapBytes);
+        synchronized (lock) {
+            return position.earlyHeapBytes();
+        }
     }
 
     /**
@@ -82,30 +82,13 @@ public final class BacklogBypass {
      * @param seeks the value of {@link Backlog#seeks} before the scan. The result is empty if it has changed.
      */
     public Optional<AdmitEarlyCommand> plan(int seeks, long now, List<Arrival> arrivals, List<Long> filtered) {
-        synchronized (backlog) {
-            if (backlog.seeks() != seeks) {
+        synchronized (lock) {
+            if (position.seeks() != seeks) {
                 return Optional.empty();
             }
-            List<Long> last = early.last().stream().boxed().toList();
+            List<Long> last = position.lastEarly().stream().boxed().toList();
             Bypass bypass = new Bypass(history.revision(), filtered);
-            return Optional.of(
-                    new AdmitEarlyCommand(backlog.id(), now, backlog.next(), last, arrivals, Optional.of(bypass)));
+            return Optional.of(new AdmitEarlyCommand(id, now, position.next(), last, arrivals, Optional.of(bypass)));
         }
-    }
-
-    boolean isOutdated(Bypass bypass) {
-        return bypass.skipped() != history.revision();
-    }
-
-    /** Runs after the arrivals have been added. */
-    void apply(Bypass bypass, List<Arrival> arrivals) {
-        for (long offset : bypass.filtered()) {
-            if (!backlog.hasReadUnderLock(offset)) {
-                early.add(offset);
-                history.add(offset, offset + 1, DeliveryState.FILTERED);
-            }
-        }
-        early.compact(bypass.filtered().stream().mapToLong(Long::longValue));
-        early.compact(arrivals.stream().mapToLong(Arrival::offset));
     }
 }

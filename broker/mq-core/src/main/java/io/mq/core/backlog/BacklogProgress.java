@@ -17,9 +17,11 @@ public final class BacklogProgress {
     /** The slots and ranges that one page examines, which bounds the time for which the backlog is locked. */
     private static final int STEPS_MAX = 1000;
 
-    private final Backlog backlog;
+    private final Object lock;
     private final Slots slots;
-    private final EarlyOffsets early;
+    private final ReadPosition position;
+    private final History history;
+    private final Admissions admissions;
     private final Transitions transitions;
 
     /** @param next where the next page begins, or empty on the last page */
@@ -27,43 +29,47 @@ public final class BacklogProgress {
         public static final Finished NONE = new Finished(List.of(), OptionalLong.empty());
     }
 
-    BacklogProgress(Backlog backlog, Slots slots, EarlyOffsets early, Transitions transitions) {
-        this.backlog = backlog;
+    BacklogProgress(
+            Object lock,
+            Slots slots,
+            ReadPosition position,
+            History history,
+            Admissions admissions,
+            Transitions transitions) {
+        this.lock = lock;
         this.slots = slots;
-        this.early = early;
+        this.position = position;
+        this.history = history;
+        this.admissions = admissions;
         this.transitions = transitions;
     }
 
     /** Lists the offsets that have left the queue, for example by an ack. A dead message has not left it. */
     public Finished finished(long fromInclusive) {
-        synchronized (backlog) {
+        synchronized (lock) {
             List<OffsetRange> ranges = new ArrayList<>();
-            long at = nextRead(fromInclusive);
+            long at = position.nextRead(fromInclusive);
             for (int steps = 0; steps < STEPS_MAX && at != Long.MAX_VALUE; steps++) {
                 Slot slot = slots.covering(at);
                 long end = slot == null ? endOfFinished(at) : slot.end();
                 if (slot == null) {
                     ranges.add(new OffsetRange(at, end));
                 }
-                at = nextRead(end);
+                at = position.nextRead(end);
             }
             return new Finished(ranges, at == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(at));
         }
     }
 
-    private long nextRead(long from) {
-        return from < backlog.next() ? from : early.nextPresent(from);
-    }
-
     private long endOfFinished(long start) {
-        long unread = start < backlog.next() ? backlog.next() : early.nextAbsent(start);
+        long unread = position.nextUnread(start);
         return Math.min(
                 unread, slots.from(start).findFirst().map(slot -> slot.offset).orElse(unread));
     }
 
     /** @param log the offsets that the partition has now. Others are ignored. */
     public int restore(RestoreQueueCommand command, OffsetRange log) {
-        synchronized (backlog) {
+        synchronized (lock) {
             int changed = 0;
             for (Failed failed : command.failed()) {
                 long offset = failed.message().offset();
@@ -76,7 +82,7 @@ public final class BacklogProgress {
                     changed += tryFinish(offset) ? 1 : 0;
                 }
             }
-            backlog.advanceTo(backlog.next(), DeliveryState.DONE);
+            position.advancePastEarly();
             return changed;
         }
     }
@@ -87,12 +93,12 @@ public final class BacklogProgress {
      */
     private boolean tryFail(Arrival message, Failure failure) {
         if (slots.covering(message.offset()) == null) {
-            if (!backlog.hasReadUnderLock(message.offset())) {
-                early.add(message.offset());
-            } else if (backlog.finalStateOf(message.offset()).equals(Optional.of(DeliveryState.DONE))) {
+            if (!position.hasRead(message.offset())) {
+                position.readEarly(message.offset());
+            } else if (history.finalStateOf(message.offset()).equals(Optional.of(DeliveryState.DONE))) {
                 return false;
             }
-            backlog.add(message, false);
+            admissions.add(message, false);
         }
         Slot slot = slots.covering(message.offset());
         if (!isWaiting(slot)) {
@@ -109,9 +115,8 @@ public final class BacklogProgress {
     }
 
     private boolean tryFinish(long offset) {
-        if (!backlog.hasReadUnderLock(offset)) {
-            backlog.passOver(offset, offset + 1, DeliveryState.DONE);
-            early.add(offset);
+        if (!position.hasRead(offset)) {
+            position.passOverEarly(offset, DeliveryState.DONE);
             return true;
         }
         Slot slot = slots.find(offset);

@@ -12,24 +12,29 @@ import java.util.stream.Stream;
  */
 public final class BacklogPurge {
 
-    private final Backlog backlog;
+    private final Object lock;
+    private final PartitionId partition;
     private final Slots slots;
+    private final ReadPosition position;
     private final Transitions transitions;
 
-    BacklogPurge(Backlog backlog, Slots slots, Transitions transitions) {
-        this.backlog = backlog;
+    BacklogPurge(Object lock, PartitionId partition, Slots slots, ReadPosition position, Transitions transitions) {
+        this.lock = lock;
+        this.partition = partition;
         this.slots = slots;
+        this.position = position;
         this.transitions = transitions;
     }
 
     public Loss lossBySkip(long before) {
-        return backlog.withLock(
-                () -> Loss.of(skipped(before), before).plus(Loss.ofUnread(0, backlog.countUnreadBelow(before))));
+        synchronized (lock) {
+            return Loss.of(skipped(before), before).plus(Loss.ofUnread(0, position.countUnreadBelow(before)));
+        }
     }
 
     /** Skips the unsettled messages before an offset, and returns their number. */
     public long skip(long before) {
-        synchronized (backlog) {
+        synchronized (lock) {
             long count = lossBySkip(before).unread();
             UnreadableRanges.splitAt(slots, before);
             drop(skipped(before), before, DeliveryState.SKIPPED);
@@ -39,25 +44,29 @@ public final class BacklogPurge {
 
     /** @param log the queue's own partition, or its dead-letter partition */
     public Loss lossByTrim(PartitionId log, long before) {
-        return backlog.withLock(() -> log.equals(backlog.id().partition())
-                ? Loss.of(trimmed(before), before).plus(Loss.ofUnread(0, backlog.countUnreadBelow(before)))
-                : Loss.of(
-                        slots.from(Status.DEAD_LETTERED, 0)
-                                .filter(slot -> backlog.isDroppedByTruncation(slot, log, before)),
-                        Long.MAX_VALUE));
+        synchronized (lock) {
+            return log.equals(partition)
+                    ? Loss.of(trimmed(before), before).plus(Loss.ofUnread(0, position.countUnreadBelow(before)))
+                    : Loss.of(
+                            slots.from(Status.DEAD_LETTERED, 0)
+                                    .filter(slot -> slot.attributes()
+                                            .deadLetter()
+                                            .orElseThrow()
+                                            .isBefore(log, before)),
+                            Long.MAX_VALUE);
+        }
     }
 
     /** Drops everything that needs the records of the queue's own partition before an offset. */
     public void trim(long before) {
-        synchronized (backlog) {
+        synchronized (lock) {
             UnreadableRanges.splitAt(slots, before);
             drop(trimmed(before), before, DeliveryState.REMOVED);
             // A message that was edited and then dead-lettered stays, but must not hold its original in the partition.
             below(before)
                     .filter(slot -> slot.attributes()
                             .original()
-                            .filter(original ->
-                                    original.log().main().equals(backlog.id().partition()))
+                            .filter(original -> original.log().main().equals(partition))
                             .isPresent())
                     .forEach(slot -> slots.setAttributes(slot, slot.attributes().withoutOriginal()));
         }
@@ -65,11 +74,13 @@ public final class BacklogPurge {
 
     /** Returns the offset of the first message appended at or after a time, but at most {@code offsetMax}. */
     public long offsetAtTime(long timeMillis, long offsetMax) {
-        return backlog.withLock(() -> below(offsetMax)
-                .filter(slot -> slot.appendedAt >= timeMillis)
-                .mapToLong(slot -> slot.offset)
-                .findFirst()
-                .orElse(offsetMax));
+        synchronized (lock) {
+            return below(offsetMax)
+                    .filter(slot -> slot.appendedAt >= timeMillis)
+                    .mapToLong(slot -> slot.offset)
+                    .findFirst()
+                    .orElse(offsetMax);
+        }
     }
 
     private Stream<Slot> skipped(long before) {
@@ -87,6 +98,6 @@ public final class BacklogPurge {
 
     private void drop(Stream<Slot> dropped, long before, DeliveryState why) {
         dropped.toList().forEach(slot -> transitions.end(slot, why));
-        backlog.advanceTo(before, why);
+        position.advanceTo(before, why);
     }
 }

@@ -34,6 +34,21 @@ public record Item(
      */
     public static final String DAMAGED_REASON = "damaged on disk";
 
+    static Item of(Slot slot, Place content, Slots slots, KeyOrder order) {
+        return new Item(
+                slot.offset,
+                slot.status,
+                slot.attempts,
+                slot.appendedAt,
+                slot.time,
+                Optional.ofNullable(slot.hold).map(Slot.Hold::lease),
+                slot.status == Status.BLOCKED ? OptionalLong.of(order.blocker(slot).offset) : OptionalLong.empty(),
+                content,
+                slot.attributes(),
+                slots.expiresAt(slot),
+                slot.isRange() ? OptionalLong.of(slot.end()) : OptionalLong.empty());
+    }
+
     public boolean isParkedAsDamaged() {
         return status == Status.PARKED && attributes.isDamaged();
     }

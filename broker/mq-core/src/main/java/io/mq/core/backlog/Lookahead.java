@@ -22,6 +22,7 @@ public final class Lookahead {
     private final Backlog backlog;
     private final Slots slots;
     private final KeyOrder order;
+    private final ReadPosition position;
     private final NavigableMap<Long, Slot> arrivals = new TreeMap<>();
     private final long next;
     private final long end;
@@ -32,16 +33,17 @@ public final class Lookahead {
     public record Entry(long offset, Place content, long appendedAt, int attempt, int headerDigest) {}
 
     /** The caller must hold the backlog's lock. */
-    Lookahead(Backlog backlog, Slots slots, KeyOrder order, Admission admission) {
+    Lookahead(Backlog backlog, Slots slots, KeyOrder order, ReadPosition position, Admission admission) {
         this.backlog = backlog;
         this.slots = slots;
         this.order = order;
-        this.next = backlog.next();
+        this.position = position;
+        this.next = position.next();
         this.end = admission.from() > next ? next : Math.max(next, admission.to());
         this.revivals = order.revived().end();
-        this.seeks = backlog.seeks();
+        this.seeks = position.seeks();
         for (Arrival each : admission.arrivals()) {
-            if (!backlog.hasReadUnderLock(each.offset()) && each.offset() < end && !each.isUnreadable()) {
+            if (!position.hasRead(each.offset()) && each.offset() < end && !each.isUnreadable()) {
                 arrivals.put(each.offset(), new Slot(each.offset(), each.key(), each.appendedAt(), each.bytes()));
             }
         }
@@ -106,9 +108,9 @@ public final class Lookahead {
     /** Caches a digest of the message's headers on this node, so that later consumers need not read the record. */
     public void remember(long offset, int headerDigest) {
         synchronized (backlog) {
-            Slot slot = backlog.hasReadUnderLock(offset) ? slots.find(offset) : arrivals.get(offset);
+            Slot slot = position.hasRead(offset) ? slots.find(offset) : arrivals.get(offset);
             // After a revival or a seek, the caller may have read another version of an edited message.
-            if (slot != null && order.revived().end() == revivals && backlog.seeks() == seeks) {
+            if (slot != null && order.revived().end() == revivals && position.seeks() == seeks) {
                 slot.headerDigest = headerDigest;
             }
         }
@@ -134,18 +136,18 @@ public final class Lookahead {
 
     /** Returns the lowest rank of a ready match in the backlog. */
     public OptionalInt firstRank(RankedOffsets matches) {
-        return backlog.withLock(() -> new MessageChooser(backlog, slots, order, Map.of()).firstRank(matches));
+        return backlog.withLock(() -> new MessageChooser(position, slots, order, Map.of()).firstRank(matches));
     }
 
     /** Runs a task that chooses messages, under the backlog's lock. The task must not read the disk. */
     public void choose(Consumer<MessageChooser> task) {
         synchronized (backlog) {
-            Map<Long, Slot> unread = arrivals.tailMap(backlog.next());
+            Map<Long, Slot> unread = arrivals.tailMap(position.next());
             // A priority search may have admitted some of them meanwhile.
-            if (backlog.countRead() > backlog.next()) {
-                unread.keySet().removeIf(backlog::hasReadUnderLock);
+            if (position.countRead() > position.next()) {
+                unread.keySet().removeIf(position::hasRead);
             }
-            task.accept(new MessageChooser(backlog, slots, order, unread));
+            task.accept(new MessageChooser(position, slots, order, unread));
         }
     }
 }

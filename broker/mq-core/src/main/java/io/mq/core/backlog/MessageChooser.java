@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * only within {@link Lookahead#choose}.
  */
 public final class MessageChooser {
-    private final Backlog backlog;
+    private final ReadPosition read;
     private final Slots slots;
     private final KeyOrder order;
     private final long next;
@@ -78,11 +78,11 @@ public final class MessageChooser {
     public record KeyAffinity(Predicate<ReadyKey> mayStart, Predicate<ReadyKey> isNew, int newKeysMax) {}
 
     /** @param arrivals temporary slots for the messages that the queue is about to read, in offset order */
-    MessageChooser(Backlog backlog, Slots slots, KeyOrder order, Map<Long, Slot> arrivals) {
+    MessageChooser(ReadPosition read, Slots slots, KeyOrder order, Map<Long, Slot> arrivals) {
         this.slots = slots;
         this.order = order;
-        this.backlog = backlog;
-        this.next = backlog.next();
+        this.read = read;
+        this.next = read.next();
         this.arrivals = arrivals;
         Map<Long, Slot> lastByKey = new HashMap<>();
         for (Slot slot : arrivals.values()) {
@@ -207,7 +207,7 @@ public final class MessageChooser {
     }
 
     private Slot find(long offset) {
-        return backlog.hasReadUnderLock(offset) ? slots.find(offset) : arrivals.get(offset);
+        return read.hasRead(offset) ? slots.find(offset) : arrivals.get(offset);
     }
 
     /** Advances through the matches and the ready messages alternately, so that it skips long runs of either. */
@@ -223,7 +223,7 @@ public final class MessageChooser {
                         && (slot.key == Slot.NO_KEY || mayStartKey.test(readyKey(slot)))) {
                     return position;
                 }
-            } else if (slot == null && backlog.hasReadUnderLock(offset)) {
+            } else if (slot == null && read.hasRead(offset)) {
                 matches.removeAt(position);
             } else if (offset < next) {
                 Slot ready = slots.next(Status.READY, offset);
@@ -244,9 +244,8 @@ public final class MessageChooser {
 
     /** Returns the next message with the same key if it is blocked, and otherwise null. */
     private Slot successorOf(Slot slot) {
-        Slot successor = slot.nextOfKey == null && backlog.hasReadUnderLock(slot.offset)
-                ? firstArrivalByKey.get(slot.key)
-                : slot.nextOfKey;
+        Slot successor =
+                slot.nextOfKey == null && read.hasRead(slot.offset) ? firstArrivalByKey.get(slot.key) : slot.nextOfKey;
         return successor != null && successor.status == Status.BLOCKED ? successor : null;
     }
 

@@ -37,6 +37,8 @@ final class Slots {
     private static final int PACKED_BYTES = 24;
 
     private static final int STATUSES = Status.values().length;
+    static final List<Status> UNSETTLED =
+            Arrays.stream(Status.values()).filter(status -> !status.isDead()).toList();
     private static final Slot BEFORE_FIRST = new Slot(0, Slot.NO_KEY, 0, 0);
 
     private final NavigableMap<Long, Page> pages = new TreeMap<>();
@@ -246,6 +248,16 @@ final class Slots {
         Slot first = count(status) == 0 ? null : next(status, 0);
         floors[status.ordinal()] = first == null ? Long.MAX_VALUE : first.offset;
         return first;
+    }
+
+    /** Returns the first slot that is not dead, or null if there is none. */
+    Slot firstUnsettled() {
+        Slot oldest = null;
+        for (Status status : UNSETTLED) {
+            Slot first = first(status);
+            oldest = first != null && (oldest == null || first.offset < oldest.offset) ? first : oldest;
+        }
+        return oldest;
     }
 
     /** Returns the first slot with the given status at or after an offset, or null if there is none. */

@@ -1,6 +1,5 @@
 package io.mq.core.broker;
 
-import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.broker.compaction.Compaction;
 import io.mq.core.broker.group.GroupDescription;
@@ -198,7 +197,7 @@ final class BrokerGauges implements Gauges {
         Place first = new Place(topic.partition(partition.partition()), partition.end() - partition.lag());
         return shards.state()
                 .storedBacklog(group, topic, partition.partition())
-                .flatMap(Backlog::oldest)
+                .flatMap(backlog -> backlog.items().oldest())
                 .map(Item::appendedAt)
                 .or(() -> Optional.ofNullable(
                         times.computeIfAbsent(first, place -> appendTime(place).orElse(null))));

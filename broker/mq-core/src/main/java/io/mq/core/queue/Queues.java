@@ -216,7 +216,7 @@ public final class Queues {
                             .backlog(queue.group(), topic, queue.partition().partition())
                             .filter(backlog -> offset >= 0
                                     && backlog.hasRead(offset)
-                                    && backlog.find(offset).isEmpty())
+                                    && backlog.items().find(offset).isEmpty())
                             .isEmpty()) {
                         throw BrokerException.of(
                                 Reason.LEASE_LOST,

@@ -66,7 +66,7 @@ public final class PlainTexts {
 
     public List<Text> reasons(int max) {
         return state.backlogs().stored().stream()
-                .flatMap(backlog -> backlog.withPlainReason(max).stream()
+                .flatMap(backlog -> backlog.items().withPlainReason(max).stream()
                         .map(item -> new Text(
                                 backlog.id().group(),
                                 backlog.id().partition(),

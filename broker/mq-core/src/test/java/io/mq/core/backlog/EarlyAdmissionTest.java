@@ -50,9 +50,9 @@ class EarlyAdmissionTest {
     void admissionThatASeekHasOvertakenIsIgnored() {
         admitEarly(List.of(), 50);
 
-        backlog.seek(20);
+        backlog.seek().move(20);
         assertThat(admitEarly(List.of(50L), 60)).isFalse();
-        backlog.seek(0);
+        backlog.seek().move(0);
         assertThat(admitEarly(List.of(), 60)).isFalse();
     }
 
@@ -63,7 +63,7 @@ class EarlyAdmissionTest {
         AdmitEarlyCommand stale =
                 backlog.bypass().plan(0, 0, arrivals, List.of()).orElseThrow();
 
-        backlog.seek(10);
+        backlog.seek().move(10);
         admitEarly(List.of(), 50);
 
         assertThat(backlog.admitEarly(stale)).isFalse();
@@ -81,7 +81,9 @@ class EarlyAdmissionTest {
         cancel(60);
 
         assertThat(backlog.admitEarly(planned)).isTrue();
-        assertThat(backlog.list(Status.READY, 0, 5)).extracting(Item::offset).containsExactly(61L);
+        assertThat(backlog.items().list(Status.READY, 0, 5))
+                .extracting(Item::offset)
+                .containsExactly(61L);
     }
 
     @Test
@@ -91,7 +93,7 @@ class EarlyAdmissionTest {
         assertThat(backlog.finalStateOf(400_000)).isEmpty();
         assertThat(backlog.finalStateOf(600_000)).contains(DeliveryState.SKIPPED);
         assertThat(backlog.finalStateOf(600_001)).contains(DeliveryState.DONE);
-        backlog.seek(10);
+        backlog.seek().move(10);
         assertThat(LongStream.range(10, 2000))
                 .allMatch(offset -> backlog.finalStateOf(offset).orElseThrow() == DeliveryState.DONE);
     }

@@ -47,7 +47,7 @@ class UnreadableRangesTest {
     }
 
     private static List<String> ranges(Backlog of) {
-        return of.damaged(0, 10).stream()
+        return of.items().damaged(0, 10).stream()
                 .map(item -> item.offset() + "-" + item.end())
                 .toList();
     }
@@ -108,7 +108,7 @@ class UnreadableRangesTest {
         settle(0, SettlementAction.FREE);
         backlog.redrive(new RedriveCommand(QUEUE, 0, RedriveCommand.Step.START, Optional.empty(), 1000, 1));
 
-        backlog.truncated(QUEUE.partition(), 10);
+        backlog.retention().truncated(QUEUE.partition(), 10);
         backlog.purge().trim(20);
         assertThat(backlog.purge().skip(25)).isEqualTo(5);
 

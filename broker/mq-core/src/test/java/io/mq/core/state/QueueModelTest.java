@@ -319,7 +319,7 @@ class QueueModelTest {
         }
 
         private void deadLetter() {
-            List<Source> dead = backlog().list(Status.DEAD_LETTER_PENDING, 0, 3).stream()
+            List<Source> dead = backlog().items().list(Status.DEAD_LETTER_PENDING, 0, 3).stream()
                     .map(item -> new Source(item.offset(), item.content(), 10))
                     .toList();
             if (!dead.isEmpty()) {
@@ -382,7 +382,7 @@ class QueueModelTest {
         private void compare() {
             Backlog backlog = backlog();
             for (int number = 0; number < model.size(); number++) {
-                Optional<Item> item = backlog.find(FIRST + number);
+                Optional<Item> item = backlog.items().find(FIRST + number);
                 DeliveryState state = item.isPresent()
                         ? item.get().status().deliveryState()
                         : backlog.finalStateOf(FIRST + number).orElseThrow();

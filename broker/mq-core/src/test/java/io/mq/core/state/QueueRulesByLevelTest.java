@@ -71,7 +71,7 @@ class QueueRulesByLevelTest {
     }
 
     private Optional<Item> message() {
-        return fixture.state().backlogs().find(queue).orElseThrow().find(0);
+        return fixture.state().backlogs().find(queue).orElseThrow().items().find(0);
     }
 
     private boolean survivesRetention() {

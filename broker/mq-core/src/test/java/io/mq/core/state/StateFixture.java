@@ -223,7 +223,8 @@ public final class StateFixture {
                                 backlog.next(),
                                 backlog.redriveProgress(),
                                 LongStream.range(0, backlog.next())
-                                        .mapToObj(offset -> List.of(backlog.find(offset), backlog.finalStateOf(offset)))
+                                        .mapToObj(offset ->
+                                                List.of(backlog.items().find(offset), backlog.finalStateOf(offset)))
                                         .toList())));
         return queues;
     }

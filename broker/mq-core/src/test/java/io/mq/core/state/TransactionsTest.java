@@ -323,7 +323,7 @@ class TransactionsTest {
         prepare(0, 1, 2);
 
         assertThat(apply(new AdvanceLogStartCommand(IN, 3)).logStart()).isZero();
-        assertThat(backlog().recordsToCopy(IN, 3, 10)).hasSize(3);
+        assertThat(backlog().retention().recordsToCopy(IN, 3, 10)).hasSize(3);
     }
 
     @Test

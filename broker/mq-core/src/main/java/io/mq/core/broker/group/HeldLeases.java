@@ -66,7 +66,8 @@ final class HeldLeases {
         }
 
         private boolean continuesIn(Backlog backlog, Moment now) {
-            return backlog.find(oldest.item.offset())
+            return backlog.items()
+                    .find(oldest.item.offset())
                     .filter(item -> isLive(item, now) && item.lease().equals(oldest.item.lease()))
                     .isPresent();
         }
@@ -81,7 +82,7 @@ final class HeldLeases {
         int leasesMax = Math.min(PER_PARTITION_MAX, 1 + PER_GROUP_MAX / (1 + backlogs.size()));
         Map<String, List<Held>> leases = new HashMap<>();
         for (Backlog backlog : backlogs) {
-            backlog.list(Status.LEASED, 0, leasesMax).stream()
+            backlog.items().list(Status.LEASED, 0, leasesMax).stream()
                     .filter(item -> isLive(item, now))
                     .map(item -> new Held(backlog.id().partition(), item))
                     .forEach(held -> leases.computeIfAbsent(held.lease().consumerId(), id -> new ArrayList<>())

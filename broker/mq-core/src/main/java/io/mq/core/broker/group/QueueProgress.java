@@ -174,7 +174,7 @@ final class QueueProgress implements StallDetector.Progress {
         /** Tests each partition's first message with a status. For a blocked message, the suspect is its blocker. */
         private Optional<Suspect> suspect(Cause cause, Status status, Predicate<Item> condition) {
             return backlogs.stream()
-                    .flatMap(backlog -> backlog.list(status, 0, 1).stream()
+                    .flatMap(backlog -> backlog.items().list(status, 0, 1).stream()
                             .filter(condition)
                             .map(item -> new Suspect(
                                     cause,
@@ -189,7 +189,7 @@ final class QueueProgress implements StallDetector.Progress {
 
         private boolean has(Status status, Predicate<Item> condition) {
             return backlogs.stream()
-                    .flatMap(backlog -> backlog.list(status, 0, 1).stream())
+                    .flatMap(backlog -> backlog.items().list(status, 0, 1).stream())
                     .anyMatch(condition);
         }
 

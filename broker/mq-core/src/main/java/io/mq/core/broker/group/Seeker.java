@@ -118,7 +118,8 @@ final class Seeker {
         return state.backlog(group, topic, id.partition())
                 .orElseGet(() -> Backlog.beginning(
                         new QueueId(group, id), state.requireLog(topic, id).start()))
-                .previewSeek(target.offset(), mode);
+                .seek()
+                .preview(target.offset(), mode);
     }
 
     /** Until an upgrade has finished, only the older command is available. It must not drop what the new one keeps. */

@@ -124,7 +124,10 @@ final class PlanScan {
 
     private static boolean isUnsettled(Backlog queue, long offset) {
         return !queue.hasRead(offset)
-                || queue.find(offset).filter(item -> !item.status().isDead()).isPresent();
+                || queue.items()
+                        .find(offset)
+                        .filter(item -> !item.status().isDead())
+                        .isPresent();
     }
 
     private Optional<Backlog> backlog(String group, Topic topic, PartitionId id) {

@@ -61,7 +61,7 @@ public record RetentionRule(
 
     private long firstDeadLetter(Topic deadLetters, PartitionId id) {
         return state.backlogsUsing(deadLetters, id).stream()
-                .mapToLong(backlog -> backlog.firstDeadLetter(id))
+                .mapToLong(backlog -> backlog.retention().firstDeadLetter(id))
                 .min()
                 .orElse(Long.MAX_VALUE);
     }

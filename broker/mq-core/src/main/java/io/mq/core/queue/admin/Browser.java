@@ -110,7 +110,8 @@ final class Browser {
                 }
                 boolean isRead = backlog.hasRead(at);
                 Optional<Item> item = isRead
-                        ? backlog.find(at)
+                        ? backlog.items()
+                                .find(at)
                                 .filter(read -> Listing.Request.statusesOf(request.state())
                                         .contains(read.status()))
                         : context.intake().preview(topic, backlog, at);
@@ -132,7 +133,7 @@ final class Browser {
         private long nextWaiting(Backlog backlog, long from) {
             long unread = backlog.bypass().nextUnread(from);
             return Listing.Request.statusesOf(request.state()).stream()
-                    .flatMap(status -> backlog.list(status, from, 1).stream())
+                    .flatMap(status -> backlog.items().list(status, from, 1).stream())
                     .mapToLong(Item::offset)
                     .reduce(unread, Math::min);
         }
@@ -181,7 +182,7 @@ final class Browser {
 
     private static List<Item> items(Backlog backlog, List<Status> statuses, long from, int max) {
         return backlog.withLock(() -> statuses.stream()
-                .flatMap(status -> backlog.list(status, from, max).stream())
+                .flatMap(status -> backlog.items().list(status, from, max).stream())
                 .sorted(Comparator.comparingLong(Item::offset))
                 .limit(max)
                 .toList());

@@ -73,7 +73,8 @@ final class Explainer {
         if (!backlog.hasRead(place.offset())) {
             return unlessUndeliverable(place, () -> ahead(backlog, place.offset()));
         }
-        return backlog.find(place.offset())
+        return backlog.items()
+                .find(place.offset())
                 .map(item -> explain(backlog, item))
                 .or(() -> backlog.finalStateOf(place.offset()).map(this::ended))
                 .orElseGet(() -> unlessFiltered(place, FORGOTTEN.text()));
@@ -240,7 +241,8 @@ final class Explainer {
                 "The message is blocked by offset %d, which has the same key and is %s."
                         .formatted(
                                 item.behind().getAsLong(),
-                                backlog.find(item.behind().getAsLong())
+                                backlog.items()
+                                        .find(item.behind().getAsLong())
                                         .map(blocker -> blocker.status().deliveryState())
                                         .orElse(DeliveryState.DONE));
             case PARKED ->

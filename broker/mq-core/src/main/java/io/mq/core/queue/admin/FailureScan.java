@@ -70,7 +70,7 @@ final class FailureScan {
     private List<Item> nextAmong(NavigableSet<Long> named) {
         return named.tailSet(nextOffset).stream()
                 // Only its first offset names an unreadable range.
-                .flatMap(offset -> backlog.find(offset).filter(item -> item.offset() == offset).stream())
+                .flatMap(offset -> backlog.items().find(offset).filter(item -> item.offset() == offset).stream())
                 .filter(item -> item.status().deliveryState() == state)
                 .limit(STEP_MESSAGES)
                 .toList();

@@ -103,7 +103,7 @@ public final class KeptMessages {
 
     private static List<Long> offsets(Backlog backlog, long fromInclusive) {
         return backlog.withLock(() -> KEPT.stream()
-                .flatMap(status -> backlog.list(status, fromInclusive, QueueContext.MESSAGES_MAX).stream())
+                .flatMap(status -> backlog.items().list(status, fromInclusive, QueueContext.MESSAGES_MAX).stream())
                 .map(Item::offset)
                 .toList());
     }
@@ -133,7 +133,8 @@ public final class KeptMessages {
     }
 
     private ReadResult<QueuedRecord> read(long offset, Backlog backlog) {
-        return backlog.find(offset)
+        return backlog.items()
+                .find(offset)
                 .map(item -> unedited(item)
                         .map(record -> new QueuedRecord(
                                 topic, partition.partition(), offset, Instant.ofEpochMilli(item.appendedAt()), record)))

@@ -137,7 +137,7 @@ public final class QueueOperations {
                         group,
                         topic,
                         Catalog.require(topic, message.partition()).partition())
-                .flatMap(backlog -> backlog.find(message.offset()))
+                .flatMap(backlog -> backlog.items().find(message.offset()))
                 .filter(item -> item.offset() == message.offset());
     }
 
@@ -268,13 +268,15 @@ public final class QueueOperations {
                         topic,
                         Catalog.require(topic, message.partition()).partition())
                 .orElseThrow(notFound);
-        Item item = backlog.find(message.offset())
+        Item item = backlog.items()
+                .find(message.offset())
                 .filter(found -> found.status().isEditable())
                 .orElseThrow(notFound);
         context.memory().requireMemoryToEdit();
         return new Copier(context)
                 .edit(topic, backlog.id(), item, change)
-                .thenCompose(isEdited -> context.query(() -> backlog.find(message.offset())
+                .thenCompose(isEdited -> context.query(() -> backlog.items()
+                        .find(message.offset())
                         .filter(edited -> isEdited)
                         .flatMap(edited -> new Browser(context, dispatchers, topic, group).show(backlog, edited))
                         .orElseThrow(notFound)));

@@ -60,7 +60,7 @@ public record QueueStatistics(
                 backlog -> countsOf(context, backlog).forEach((state, count) -> counts.merge(state, count, Long::sum)));
         long now = context.now();
         long oldest = backlogs.stream()
-                .flatMap(backlog -> backlog.oldest().stream())
+                .flatMap(backlog -> backlog.items().oldest().stream())
                 .mapToLong(Item::appendedAt)
                 .reduce(now, Math::min);
         List<String> pauses = backlogs.stream()
@@ -85,8 +85,8 @@ public record QueueStatistics(
     public static Map<DeliveryState, Long> countsOf(QueueContext context, Backlog backlog) {
         return backlog.withLock(() -> {
             Map<DeliveryState, Long> counts = new EnumMap<>(DeliveryState.class);
-            long leftInLog = backlog.bypass()
-                    .countUnreadBelow(context.intake().bypassed(backlog).frontier());
+            long leftInLog =
+                    backlog.countUnreadBelow(context.intake().bypassed(backlog).frontier());
             counts.put(DeliveryState.BLOCKED, leftInLog);
             counts.put(DeliveryState.READY, context.intake().unread(backlog.id(), backlog.countRead() + leftInLog));
             for (Status status : Status.values()) {

@@ -1,7 +1,7 @@
 package io.mq.core.queue.bypass;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.message.Place;
 import io.mq.core.message.topic.Topic;

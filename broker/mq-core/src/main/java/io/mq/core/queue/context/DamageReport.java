@@ -32,13 +32,14 @@ public final class DamageReport {
     public static Optional<String> of(QueueContext context, Topic topic, Backlog backlog) {
         DamagedRecords damaged = context.records().damaged();
         Stream<Item> setAside = Stream.of(
-                        backlog.damaged(0, QueueContext.MESSAGES_MAX),
-                        backlog.list(Status.PARKED, 0, QueueContext.MESSAGES_MAX),
-                        backlog.list(Status.DEAD_LETTER_PENDING, 0, QueueContext.MESSAGES_MAX))
+                        backlog.items().damaged(0, QueueContext.MESSAGES_MAX),
+                        backlog.items().list(Status.PARKED, 0, QueueContext.MESSAGES_MAX),
+                        backlog.items().list(Status.DEAD_LETTER_PENDING, 0, QueueContext.MESSAGES_MAX))
                 .flatMap(List::stream);
         Stream<Item> inRanges = damaged.in(backlog.id().partition()).stream()
                 .flatMap(range -> EnumSet.allOf(Status.class).stream()
-                        .flatMap(status -> backlog.list(status, range.first().offset(), count(range)).stream()));
+                        .flatMap(status ->
+                                backlog.items().list(status, range.first().offset(), count(range)).stream()));
         NavigableMap<Long, Long> offsets = new TreeMap<>();
         Stream.concat(setAside, inRanges)
                 .filter(item ->

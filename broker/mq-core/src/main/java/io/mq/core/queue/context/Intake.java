@@ -1,7 +1,7 @@
 package io.mq.core.queue.context;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.Item;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.LeaseCommand;
@@ -301,7 +301,7 @@ public final class Intake {
                 .arrivals()
                 .stream()
                 .findAny()
-                .map(backlog::preview);
+                .map(backlog.items()::preview);
     }
 
     private static void ignore(Stored stored, long offset) {}

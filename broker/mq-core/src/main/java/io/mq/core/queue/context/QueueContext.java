@@ -1,6 +1,7 @@
 package io.mq.core.queue.context;
 
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.Item;
 import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.Command;
@@ -77,7 +78,7 @@ public record QueueContext(
         return state.settings(group).limits().activePause(delivery.clock());
     }
 
-    public Backlog.BacklogSummary summaryOf(Backlog backlog) {
+    public BacklogSummary summaryOf(Backlog backlog) {
         return backlog.summary(now(), state.settings(backlog.id().group()).retries());
     }
 

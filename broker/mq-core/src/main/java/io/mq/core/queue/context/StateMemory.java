@@ -1,6 +1,6 @@
 package io.mq.core.queue.context;
 
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.Footprint;
 import io.mq.core.capacity.Capacity;
 import io.mq.core.capacity.Fill;

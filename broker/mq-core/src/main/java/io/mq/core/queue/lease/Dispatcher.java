@@ -1,7 +1,7 @@
 package io.mq.core.queue.lease;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
 import io.mq.core.backlog.UnreadBatches;
 import io.mq.core.command.FeatureLevels;

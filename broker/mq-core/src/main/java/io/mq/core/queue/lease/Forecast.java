@@ -1,6 +1,6 @@
 package io.mq.core.queue.lease;
 
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.queue.context.PendingRecords;
 import java.util.function.LongPredicate;

@@ -1,7 +1,7 @@
 package io.mq.core.queue.lease;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.command.queue.LeaseCommand.Arrival;
 import io.mq.core.command.queue.LeaseCommand.Choice;

@@ -2,7 +2,7 @@ package io.mq.core.queue.lease;
 
 import io.mq.batch.Priority;
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.MessageChooser;
 import io.mq.core.backlog.MessageChooser.KeyAffinity;
 import io.mq.core.backlog.MessageChooser.Result;

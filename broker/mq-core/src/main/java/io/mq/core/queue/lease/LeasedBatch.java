@@ -210,6 +210,6 @@ public final class LeasedBatch {
     private Optional<Item> find(QueueId queue, long offset) {
         return context.state()
                 .backlog(queue.group(), topic, queue.partition().partition())
-                .flatMap(backlog -> backlog.find(offset));
+                .flatMap(backlog -> backlog.items().find(offset));
     }
 }

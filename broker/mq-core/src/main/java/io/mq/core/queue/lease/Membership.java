@@ -166,7 +166,7 @@ public final class Membership extends Member {
                 .map(backlog -> context.settleAll(
                         topic,
                         backlog.id(),
-                        backlog.leasedUnder(which).stream()
+                        backlog.items().leasedUnder(which).stream()
                                 .map(item -> settlement(item, SettlementAction.RENEW, Duration.ZERO))
                                 .toList()))
                 .toList());
@@ -227,7 +227,7 @@ public final class Membership extends Member {
         context.settleInBackground(
                 topic,
                 backlog.id(),
-                backlog.leasedUnder(lease -> lease.memberId() == id || (isGone && isInherited(lease))).stream()
+                backlog.items().leasedUnder(lease -> lease.memberId() == id || (isGone && isInherited(lease))).stream()
                         .filter(item -> !isGone || item.time() > graceEnd)
                         .map(item ->
                                 settlement(item, isGone ? SettlementAction.RENEW : SettlementAction.RELEASE, grace))
@@ -329,7 +329,7 @@ public final class Membership extends Member {
 
     private boolean holds(Topic topic, Suspect suspect) {
         return backlog(topic, suspect.partition)
-                .flatMap(backlog -> backlog.find(suspect.offset))
+                .flatMap(backlog -> backlog.items().find(suspect.offset))
                 .filter(item -> item.status() == Status.LEASED)
                 .flatMap(Item::lease)
                 .filter(lease -> lease.id() == suspect.leaseId)

@@ -1,7 +1,7 @@
 package io.mq.core.queue.lease;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
 import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.queue.LeaseCommand.Lease;
@@ -81,7 +81,7 @@ final class PartitionSource {
         return summary.ready() > 0
                 && pipeline.isEmpty()
                 && summary.next() > logEnd()
-                && backlog.list(Status.READY, 0, 1).stream().allMatch(first -> first.offset() >= logEnd());
+                && backlog.items().list(Status.READY, 0, 1).stream().allMatch(first -> first.offset() >= logEnd());
     }
 
     private long logEnd() {
@@ -267,7 +267,7 @@ final class PartitionSource {
                 .ifPresent(backlog -> context.settleInBackground(
                         topic,
                         queue,
-                        backlog.leasedUnder(leases::contains).stream()
+                        backlog.items().leasedUnder(leases::contains).stream()
                                 .map(item -> new MessageSettlement(
                                         item.offset(),
                                         item.lease().orElseThrow().id(),

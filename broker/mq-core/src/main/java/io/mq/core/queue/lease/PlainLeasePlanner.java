@@ -1,7 +1,7 @@
 package io.mq.core.queue.lease;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.command.queue.LeaseCommand.Granted;
@@ -233,7 +233,8 @@ final class PlainLeasePlanner {
             return Optional.empty();
         }
         return backlogIn(topic)
-                .flatMap(backlog -> backlog.list(Status.READY, 0, 1).stream().findFirst())
+                .flatMap(backlog ->
+                        backlog.items().list(Status.READY, 0, 1).stream().findFirst())
                 .flatMap(first -> context.records().findDownload(first.content()));
     }
 }

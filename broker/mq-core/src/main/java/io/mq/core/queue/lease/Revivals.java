@@ -56,7 +56,7 @@ record Revivals(QueueContext context, Throttles throttles) {
     private boolean hasExpired(Topic topic, QueueId queue, MessageSettlement renewal) {
         return context.state()
                 .storedBacklog(queue.group(), topic, queue.partition().partition())
-                .flatMap(backlog -> backlog.find(renewal.offset()))
+                .flatMap(backlog -> backlog.items().find(renewal.offset()))
                 .filter(item -> item.status() == Status.READY)
                 .isPresent();
     }

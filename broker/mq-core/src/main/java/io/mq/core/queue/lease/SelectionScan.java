@@ -120,7 +120,8 @@ final class SelectionScan {
             return content;
         }
         // Retention may just have moved the record to a side log.
-        return backlog.find(entry.offset())
+        return backlog.items()
+                .find(entry.offset())
                 .map(moved -> stored.content(topic, moved.content()))
                 .orElse(content);
     }

@@ -1,7 +1,7 @@
 package io.mq.core.queue.maintenance;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.Item;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
@@ -45,13 +45,13 @@ final class DamageRetry {
             if (failure != null) {
                 hasMetDamage = true;
                 // A failing download must not hide the later messages.
-                position = backlog.find(position).map(Item::end).orElse(0L);
+                position = backlog.items().find(position).map(Item::end).orElse(0L);
             }
         });
     }
 
     private CompletableFuture<Boolean> examine(Topic topic, Backlog backlog) {
-        List<Item> items = backlog.damaged(position, QueueContext.MESSAGES_MAX);
+        List<Item> items = backlog.items().damaged(position, QueueContext.MESSAGES_MAX);
         int readsLeft = QueueContext.MESSAGES_MAX;
         for (int i = 0; i < items.size(); i++) {
             Item item = items.get(i);

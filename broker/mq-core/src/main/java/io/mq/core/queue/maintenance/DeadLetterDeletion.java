@@ -102,16 +102,17 @@ final class DeadLetterDeletion {
      */
     private CompletableFuture<Void> copy(Backlog backlog) {
         PartitionId log = logOf(backlog);
-        List<Item> before = backlog.recordsToCopy(log, newStart, 1);
+        List<Item> before = backlog.retention().recordsToCopy(log, newStart, 1);
         if (before.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         return copier.keep(origin, backlog, log, newStart)
                 .exceptionallyCompose(failure ->
                         failIfDamaged(before.get(0)).thenCompose(sound -> CompletableFuture.failedFuture(failure)))
-                .thenCompose(isCopied -> isCopied || !before.equals(backlog.recordsToCopy(log, newStart, 1))
-                        ? copy(backlog)
-                        : failIfDamaged(before.get(0)));
+                .thenCompose(isCopied ->
+                        isCopied || !before.equals(backlog.retention().recordsToCopy(log, newStart, 1))
+                                ? copy(backlog)
+                                : failIfDamaged(before.get(0)));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.mq.core.queue.maintenance;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.RedriveProgress;
 import io.mq.core.backlog.Status;
@@ -144,7 +144,7 @@ public final class QueueMaintenance {
 
     private void retryDamage(Topic topic, Backlog backlog, Map<QueueId, DamageRetry> retries) {
         Subject subject = new Subject(topic, backlog.id());
-        List<Item> first = backlog.damaged(0, 1);
+        List<Item> first = backlog.items().damaged(0, 1);
         if (!first.isEmpty()) {
             DamageRetry retry = damageRetries.getOrDefault(backlog.id(), new DamageRetry(context));
             retries.put(backlog.id(), retry);

@@ -1,7 +1,7 @@
 package io.mq.core.queue.maintenance;
 
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.group.RetryPolicy;
@@ -101,7 +101,7 @@ public final class RetentionCopies {
         for (Backlog backlog : users) {
             context.state()
                     .topic(backlog.id().partition().topicId())
-                    .filter(topic -> backlog.firstNeeded(log) < start)
+                    .filter(topic -> backlog.retention().firstNeeded(log) < start)
                     .ifPresent(topic -> copying.start(
                             new Copy(new Subject(topic, backlog.id()), log),
                             () -> copier.keep(topic, backlog, log, start).thenApply(hasMore -> {

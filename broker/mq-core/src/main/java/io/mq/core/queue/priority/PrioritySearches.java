@@ -2,7 +2,7 @@ package io.mq.core.queue.priority;
 
 import io.mq.batch.Priority;
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import java.util.Map;

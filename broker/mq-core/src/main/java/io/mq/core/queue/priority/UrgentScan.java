@@ -4,7 +4,7 @@ import io.mq.batch.Priority;
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backlog.Backlog;
-import io.mq.core.backlog.Backlog.BacklogSummary;
+import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.command.queue.AdmitEarlyCommand;
 import io.mq.core.command.queue.LeaseCommand.Arrival;
 import io.mq.core.delivery.DownloadWaits;

@@ -76,7 +76,7 @@ public final class Copier {
 
     /** Iterates lazily, because any number of unreadable messages may precede the next readable one. */
     private static Iterator<Item> pendingDeadLetters(Backlog backlog) {
-        LongFunction<List<Item>> from = offset -> backlog.list(Status.DEAD_LETTER_PENDING, offset, 1);
+        LongFunction<List<Item>> from = offset -> backlog.items().list(Status.DEAD_LETTER_PENDING, offset, 1);
         return Stream.iterate(
                         from.apply(0),
                         next -> !next.isEmpty(),
@@ -90,7 +90,7 @@ public final class Copier {
      * Each call copies one batch. The result is true if the call made progress.
      */
     public CompletableFuture<Boolean> keep(Topic topic, Backlog backlog, PartitionId log, long start) {
-        return keep(topic, backlog, () -> backlog.recordsToCopy(log, start, QueueContext.MESSAGES_MAX));
+        return keep(topic, backlog, () -> backlog.retention().recordsToCopy(log, start, QueueContext.MESSAGES_MAX));
     }
 
     public CompletableFuture<Boolean> keep(Topic topic, Backlog backlog, Supplier<List<Item>> items) {
@@ -267,7 +267,7 @@ public final class Copier {
         Optional<Backlog> present =
                 context.state().backlog(queue.group(), topic, queue.partition().partition());
         List<MessageSettlement> skips = items.stream()
-                .filter(item -> present.flatMap(backlog -> backlog.find(item.offset()))
+                .filter(item -> present.flatMap(backlog -> backlog.items().find(item.offset()))
                         .filter(now -> isStillSkippable(item, now))
                         .isPresent())
                 .map(item ->

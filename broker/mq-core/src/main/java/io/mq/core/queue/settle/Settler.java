@@ -149,7 +149,7 @@ public final class Settler {
         int attemptsMax = context.state().settings(queue.group()).retries().maxAttempts();
         return context.state()
                 .backlog(queue.group(), topic, queue.partition().partition())
-                .flatMap(backlog -> backlog.find(settlement.offset()))
+                .flatMap(backlog -> backlog.items().find(settlement.offset()))
                 .filter(item -> item.attempts() + 1 >= attemptsMax)
                 .isPresent();
     }

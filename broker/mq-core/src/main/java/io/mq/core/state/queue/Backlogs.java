@@ -128,7 +128,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
                     useTopicTtl(backlog);
                     logs.find(queue.partition())
                             .filter(log -> log.start() > start.offset())
-                            .ifPresent(log -> backlog.truncated(queue.partition(), log.start()));
+                            .ifPresent(log -> backlog.retention().truncated(queue.partition(), log.start()));
                     return backlog;
                 }));
     }
@@ -259,7 +259,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
         held.forEach(part ->
                 byQueue.computeIfAbsent(part.queue(), first -> new HashSet<>()).addAll(part.messages()));
         byId.forEach((queue, backlog) -> {
-            for (Item item : backlog.list(Status.PREPARED, 0, Integer.MAX_VALUE)) {
+            for (Item item : backlog.items().list(Status.PREPARED, 0, Integer.MAX_VALUE)) {
                 Ack ack = new Ack(item.offset(), item.lease().orElseThrow().id());
                 if (!byQueue.getOrDefault(queue, Set.of()).contains(ack)) {
                     rollBack(new AckPart(queue, retriesOf.apply(queue.group()), List.of(ack)), item.time());
@@ -283,11 +283,13 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
 
     private boolean copy(CopyMessagesCommand command) throws IOException {
         Backlog backlog = byId.get(command.queue());
-        if (backlog == null || !backlog.accepts(command)) {
+        if (backlog == null || !backlog.copies().accepts(command)) {
             return false;
         }
-        backlog.copied(
-                command, logs.append(catalog.require(command.target().topicId()), command.target(), command.batch()));
+        backlog.copies()
+                .copied(
+                        command,
+                        logs.append(catalog.require(command.target().topicId()), command.target(), command.batch()));
         changed(backlog);
         return true;
     }
@@ -321,7 +323,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     public void onSeek(QueueId queue, long offset) {
         Backlog backlog = byId.get(queue);
         if (backlog != null) {
-            backlog.seek(offset);
+            backlog.seek().move(offset);
             truncate(backlog, queue.partition(), logs.require(queue.partition()).start());
         }
     }
@@ -330,7 +332,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     @StateMachineOnly
     public SeekEffect seek(QueueId queue, long offset, SeekCommand.Mode mode, long now) {
         long logStart = logs.require(queue.partition()).start();
-        return change(queue, now, backlog -> backlog.seek(offset, mode, logStart));
+        return change(queue, now, backlog -> backlog.seek().apply(offset, mode, logStart));
     }
 
     @Override
@@ -357,7 +359,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     @Override
     public long firstNeeded(PartitionId log) {
         return using(log).stream()
-                .mapToLong(backlog -> backlog.firstNeeded(log))
+                .mapToLong(backlog -> backlog.retention().firstNeeded(log))
                 .min()
                 .orElse(Long.MAX_VALUE);
     }
@@ -368,7 +370,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     }
 
     private void truncate(Backlog backlog, PartitionId log, long start) {
-        backlog.truncated(log, start);
+        backlog.retention().truncated(log, start);
         changed(backlog);
     }
 
@@ -381,7 +383,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
         for (int i = 0; i < topic.partitions(); i++) {
             PartitionId log = topic.partition(i);
             using(topic, log).forEach(backlog -> {
-                backlog.deadLettersDeleted(log);
+                backlog.retention().deadLettersDeleted(log);
                 changed(backlog);
             });
         }

@@ -132,6 +132,7 @@ class RecoveryMemoryTest {
                                 .backlogs()
                                 .find(new QueueId("g" + i, topic.partition(0)))
                                 .orElseThrow()
+                                .items()
                                 .list(Status.DELAYED, 0, MESSAGES))
                         .hasSize(MESSAGES)
                         .allMatch(item -> item.attributes().reason().length() == 200);

@@ -455,7 +455,7 @@ class CommitProtocolTest {
                             .state()
                             .backlogs()
                             .find(new QueueId(GROUP, token.partition()))
-                            .flatMap(backlog -> backlog.find(number))
+                            .flatMap(backlog -> backlog.items().find(number))
                             .map(Item::status);
                     assertThat(status).isNotEqualTo(Optional.of(Status.PREPARED));
                     evidence.add(status.isEmpty());
