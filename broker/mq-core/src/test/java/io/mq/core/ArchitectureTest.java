@@ -4,7 +4,9 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -13,6 +15,8 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.mq.core.command.Command;
+import io.mq.core.command.Tagged;
 import io.mq.core.config.ConfigFile;
 import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.DamageReport;
@@ -113,6 +117,22 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule commandUsesOnlyAllowedPackages = mayDependOn("command", "message", "access", "error");
+
+    /** The codec would not store a tagged field of a nested record. */
+    @ArchTest
+    static final ArchRule onlyCommandsHaveTaggedFields = fields().that()
+            .areAnnotatedWith(Tagged.class)
+            .should()
+            .beDeclaredInClassesThat()
+            .implement(Command.class);
+
+    @ArchTest
+    static final ArchRule noCommandOverridesItsRequiredLevel = noMethods()
+            .that()
+            .areDeclaredInClassesThat()
+            .implement(Command.class)
+            .should()
+            .haveName("requiredLevel");
 
     @ArchTest
     static final ArchRule encryptionUsesOnlyAllowedPackages =

@@ -11,6 +11,7 @@ import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.checkpoint.RaftSnapshotTransfer;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.CommandVariant;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.journal.JournalConfig;
@@ -24,11 +25,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,8 +53,9 @@ class LargestCommandsTest {
 
     @Test
     void everyTypeOfCommandIsCovered() {
-        Set<CommandType> missing = EnumSet.complementOf(EnumSet.copyOf(NEVER_SUBMITTED));
-        LargestCommands.of(new Random(1)).forEach(command -> missing.remove(command.type()));
+        Set<String> missing = CommandVariant.allNames().collect(Collectors.toCollection(TreeSet::new));
+        NEVER_SUBMITTED.forEach(type -> missing.remove(type.name()));
+        LargestCommands.of(new Random(1)).forEach(command -> missing.remove(CommandVariant.nameOf(command)));
 
         assertThat(missing).as("types without an example in LargestCommands").isEmpty();
     }

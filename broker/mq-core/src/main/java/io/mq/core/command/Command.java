@@ -17,15 +17,23 @@ public interface Command<R> {
     /** Returns the type that identifies this command's binary layout in the journal. */
     CommandType type();
 
-    /** Returns the lowest {@linkplain FeatureLevels feature level} at which this command may be journaled. */
+    /**
+     * Returns the lowest {@linkplain FeatureLevels feature level} at which this command may be journaled: the highest
+     * level of its type, its values and its {@link Tagged} fields. Not to be overridden.
+     */
     default int requiredLevel() {
-        return type().level();
+        return Math.max(Math.max(type().level(), levelOfValues()), CommandFields.levelOf(this));
+    }
+
+    /** Returns the level that a setting or an enum constant in this command needs, or 0 if the type's level is enough. */
+    default int levelOfValues() {
+        return 0;
     }
 
     /** Declares the command's batches, its heap costs, its master key and its right to the journal's reserve. */
     CommandTraits traits();
 
-    /** Writes the command's fields in the layout of its {@link #type}. */
+    /** Writes the fixed fields, which are all but the {@link Tagged} ones, in the layout of the {@link #type}. */
     void pack(Packer out);
 
     /** Returns the number of bytes that {@link #pack} writes. */

@@ -118,11 +118,9 @@ public enum CommandType {
     BYPASS_KEYS(103, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
     ACCEPT_GAP(47, FeatureLevels.RELEASE_0_6, Proposer.LEADER),
 
-    EDIT_ACCESS_ENTRY(23, FeatureLevels.RELEASE_0_7, Proposer.ANY_NODE),
-    RESTORE_QUEUE(48, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
-    SEEK_QUEUE(73, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
-    REDRIVE_MORE(74, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
-    ENCRYPT_TEXTS(78, FeatureLevels.RELEASE_0_7, Proposer.LEADER);
+    EDIT_ACCESS_ENTRY(128, FeatureLevels.RELEASE_0_7, Proposer.ANY_NODE),
+    RESTORE_QUEUE(129, FeatureLevels.RELEASE_0_7, Proposer.LEADER),
+    ENCRYPT_TEXTS(130, FeatureLevels.RELEASE_0_7, Proposer.LEADER);
 
     /** Which nodes may propose a command in a cluster with one shard. With more shards, every node may. */
     public enum Proposer {
@@ -134,12 +132,12 @@ public enum CommandType {
 
     private static final CommandType[] BY_NUMBER = byNumber();
 
-    private final byte number;
+    private final int number;
     private final int level;
     private final Proposer proposer;
 
     CommandType(int number, int level, Proposer proposer) {
-        this.number = (byte) number;
+        this.number = number;
         this.level = level;
         this.proposer = proposer;
     }
@@ -165,7 +163,7 @@ public enum CommandType {
         return proposer;
     }
 
-    public byte number() {
+    public int number() {
         return number;
     }
 
@@ -174,7 +172,7 @@ public enum CommandType {
      *
      * @throws IllegalArgumentException if the number is unknown, which means that a newer version of mq wrote it
      */
-    public static CommandType of(byte number) {
+    public static CommandType of(int number) {
         if (number < 0 || number >= BY_NUMBER.length || BY_NUMBER[number] == null) {
             throw new IllegalArgumentException("command type %d is unknown to this version of mq".formatted(number));
         }

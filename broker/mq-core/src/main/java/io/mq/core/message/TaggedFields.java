@@ -8,8 +8,8 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /**
- * The declared settings of topics or of groups, and the encoding of their values: the number of values, and then the
- * tag and value of each, by ascending tag. A reset is the negated tag, without a value.
+ * The declared settings of topics or of groups, or the tagged fields of a command, and the encoding of their values: the
+ * number of values, and then the tag and value of each, by ascending tag. A reset is the negated tag, without a value.
  */
 public final class TaggedFields<S extends TaggedSetting<?>> {
 
@@ -29,7 +29,7 @@ public final class TaggedFields<S extends TaggedSetting<?>> {
 
     public <D extends S> D declare(D setting) {
         if (byTag.putIfAbsent(setting.tag(), setting) != null) {
-            throw new AssertionError("two %s settings have the tag %d".formatted(subject, setting.tag()));
+            throw new AssertionError("two %ss have the tag %d".formatted(subject, setting.tag()));
         }
         return setting;
     }
@@ -41,8 +41,7 @@ public final class TaggedFields<S extends TaggedSetting<?>> {
     public S of(int tag) {
         S setting = byTag.get(tag);
         if (setting == null) {
-            throw new IllegalArgumentException(
-                    "%s setting %d is unknown to this version of mq".formatted(subject, tag));
+            throw new IllegalArgumentException("%s %d is unknown to this version of mq".formatted(subject, tag));
         }
         return setting;
     }

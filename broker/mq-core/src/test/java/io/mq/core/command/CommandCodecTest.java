@@ -211,7 +211,7 @@ class CommandCodecTest {
     void releasedFeatureLevelsAreClosed(int level, String numbers) {
         assertThat(Stream.of(CommandType.values())
                         .filter(type -> type.level() == level)
-                        .map(type -> Byte.toString(type.number())))
+                        .map(type -> Integer.toString(type.number())))
                 .as("commands of the released level %d; a new command needs an unreleased level", level)
                 .containsExactlyInAnyOrder(numbers.isEmpty() ? new String[0] : numbers.split(" "));
     }

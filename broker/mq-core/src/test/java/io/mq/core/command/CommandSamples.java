@@ -107,6 +107,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 
 /** One command of each type. Its fields have distinct values, so that swapping two of them changes the bytes. */
 public final class CommandSamples {
@@ -264,10 +266,6 @@ public final class CommandSamples {
                         SIDE,
                         BATCH);
             case REDRIVE -> new RedriveCommand(QUEUE, NOW, RedriveCommand.Step.STOP, Optional.of(List.of(3L)), 4, 5);
-            case REDRIVE_MORE ->
-                new RedriveCommand(QUEUE, NOW, RedriveCommand.Step.IMMEDIATE, Optional.of(List.of(3L)), 4, 5);
-            case SEEK_QUEUE ->
-                new SeekCommand("g", TIME, List.of(new SeekCommand.Target(PARTITION, 3)), SeekCommand.Mode.REPLAY);
             case PURGE_QUEUE -> new PurgeQueueCommand(QUEUE, 3, NOW);
             case BYPASS_KEYS ->
                 new AdmitEarlyCommand(QUEUE, NOW, 3, List.of(4L), List.of(new LeaseCommand.Arrival(5, 6, 7, 8, 9)))
@@ -320,6 +318,22 @@ public final class CommandSamples {
             case PUT_CLAIM -> new PutClaimCommand(new Claim(3, 4, Claim.Kind.CLIENT_ID, "c", Claim.State.HELD, 5));
             case RELEASE_CLAIM -> new ReleaseClaimCommand(3, Claim.State.DELETING, 4);
         };
+    }
+
+    static Command<?> of(CommandVariant variant) {
+        return switch (variant) {
+            case REDRIVE_MORE ->
+                new RedriveCommand(QUEUE, NOW, RedriveCommand.Step.IMMEDIATE, Optional.of(List.of(3L)), 4, 5);
+            case SEEK_QUEUE ->
+                new SeekCommand("g", TIME, List.of(new SeekCommand.Target(PARTITION, 3)), SeekCommand.Mode.REPLAY);
+        };
+    }
+
+    /** Returns the samples of all types and variants. */
+    static Stream<Named<Command<?>>> all() {
+        return Stream.concat(
+                Stream.of(CommandType.values()).map(type -> Named.of(type.name(), of(type))),
+                Stream.of(CommandVariant.values()).map(variant -> Named.of(variant.name(), of(variant))));
     }
 
     private static RecordBatch batchWithAllFlags() {

@@ -37,18 +37,28 @@ class StoredFormatsTest {
         Command<?> sample = CommandSamples.of(type);
 
         assertThat(sample.type()).isEqualTo(type);
-        assertThat(encoded(sample)).as("%s in golden/commands.properties", type).isEqualTo(goldenHex(type));
+        assertThat(encoded(sample)).as("%s in golden/commands.properties", type).isEqualTo(goldenHex(type.name()));
     }
 
     @ParameterizedTest
     @EnumSource
     void goldenBytesAreReadAsTheSample(CommandType type) {
-        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(goldenHex(type)));
+        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(goldenHex(type.name())));
 
         assertThat(CommandCodec.decode(bytes.order(ByteOrder.LITTLE_ENDIAN)))
                 .usingRecursiveComparison()
                 .withEqualsForType((one, other) -> one.bytes().equals(other.bytes()), RecordBatch.class)
                 .isEqualTo(CommandSamples.of(type));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void variantIsWrittenAndReadAsTheGoldenBytes(CommandVariant variant) {
+        Command<?> sample = CommandSamples.of(variant);
+        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(goldenHex(variant.name())));
+
+        assertThat(encoded(sample)).isEqualTo(goldenHex(variant.name()));
+        assertThat(CommandCodec.decode(bytes.order(ByteOrder.LITTLE_ENDIAN))).isEqualTo(sample);
     }
 
     @ParameterizedTest
@@ -89,8 +99,8 @@ class StoredFormatsTest {
         return HexFormat.of().formatHex(bytes.array());
     }
 
-    private static String goldenHex(CommandType type) {
-        return RUN.matcher(COMMANDS.getProperty(type.name(), ""))
+    private static String goldenHex(String name) {
+        return RUN.matcher(COMMANDS.getProperty(name, ""))
                 .replaceAll(run -> run.group(1).repeat(Integer.parseInt(run.group(2))));
     }
 }

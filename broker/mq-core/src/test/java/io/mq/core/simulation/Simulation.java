@@ -1,6 +1,7 @@
 package io.mq.core.simulation;
 
 import io.mq.core.command.Command;
+import io.mq.core.command.CommandVariant;
 import io.mq.core.simulation.model.ModelGroup;
 import io.mq.core.simulation.model.ModelTopic;
 import io.mq.core.simulation.runtime.Outcome;
@@ -74,7 +75,7 @@ public final class Simulation {
         Scheduler scheduler = new Scheduler(seed);
         Set<String> commandTypes = new TreeSet<>();
         scheduler.trace().onCommand(command -> {
-            String type = ((Command<?>) command).type().name();
+            String type = CommandVariant.nameOf((Command<?>) command);
             commandTypes.add(type);
             scheduler.trace().add("    journal: " + type);
         });

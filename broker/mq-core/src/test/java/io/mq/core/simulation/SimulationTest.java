@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.CommandVariant;
 import io.mq.core.simulation.runtime.SimulationClassLoader;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -53,10 +54,11 @@ class SimulationTest {
                 .as("failed seeds; replay one with -Dmq.test.seed")
                 .isEmpty();
         if (Seeds.areMany()) {
-            assertThat(CommandType.values())
+            assertThat(CommandVariant.allNames())
                     .as("command types that no operation of the simulation produces")
-                    .filteredOn(type ->
-                            !OBSOLETE.contains(type) && !campaign.commandTypes().contains(type.name()))
+                    .filteredOn(name ->
+                            OBSOLETE.stream().noneMatch(type -> type.name().equals(name))
+                                    && !campaign.commandTypes().contains(name))
                     .isEmpty();
             assertThat(campaign.pathCounts().keySet()).containsAll(LeasePaths.required());
         }

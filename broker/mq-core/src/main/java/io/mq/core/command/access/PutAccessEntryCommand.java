@@ -43,11 +43,11 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
     }
 
     @Override
-    public int requiredLevel() {
+    public int levelOfValues() {
         if (entry.key().type() == AccessEntry.Type.DELETED_USER) {
             return FeatureLevels.RELEASE_0_7;
         }
-        return AccessRule.altersGroups(entry) || entry.isForScram() ? FeatureLevels.RELEASE_0_6 : type().level();
+        return AccessRule.altersGroups(entry) || entry.isForScram() ? FeatureLevels.RELEASE_0_6 : 0;
     }
 
     @Override

@@ -90,7 +90,6 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case DELETE_GROUP -> fixed(DeleteGroupCommand.class, DeleteGroupCommand::read);
             case ADVANCE_LOG_START -> fixed(AdvanceLogStartCommand.class, AdvanceLogStartCommand::read);
             case SEEK -> fixed(SeekCommand.class, SeekCommand::read);
-            case SEEK_QUEUE -> fixed(SeekCommand.class, SeekCommand::readWithMode);
             case OPEN_PRODUCER -> fixed(OpenProducerCommand.class, OpenProducerCommand::read);
             case EXPIRE_PRODUCERS -> fixed(ExpireProducersCommand.class, ExpireProducersCommand::read);
             case PLACED_APPEND -> fixed(PlacedAppendCommand.class, PlacedAppendCommand::read);
@@ -120,7 +119,7 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
             case EXPIRE_DEDUPLICATION_IDS -> packed(ExpireIdsCommand.class, ExpireIdsCommand::unpack);
             case SETTLE -> packed(SettleCommand.class, SettleCommand::unpack);
             case COPY_MESSAGES -> packed(CopyMessagesCommand.class, CopyMessagesCommand::unpack);
-            case REDRIVE, REDRIVE_MORE -> packed(RedriveCommand.class, RedriveCommand::unpack);
+            case REDRIVE -> packed(RedriveCommand.class, RedriveCommand::unpack);
             case MIRROR_TOPIC -> packed(MirrorTopicCommand.class, MirrorTopicCommand::unpack);
             case SCHEDULE -> packed(ScheduleCommand.class, ScheduleCommand::unpack);
             case STORE_DUE_TIMES -> packed(StoreDueTimesCommand.class, StoreDueTimesCommand::unpack);

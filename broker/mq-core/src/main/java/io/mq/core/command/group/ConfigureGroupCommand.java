@@ -50,8 +50,8 @@ public record ConfigureGroupCommand(
     }
 
     @Override
-    public int requiredLevel() {
-        int level = Math.max(type().level(), settings.level());
+    public int levelOfValues() {
+        int level = settings.level();
         return settings.retries().isUnlimited() ? Math.max(level, FeatureLevels.RELEASE_0_5) : level;
     }
 

@@ -5,10 +5,11 @@ import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandTraits.QueueGrowth;
 import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.Fields;
+import io.mq.core.command.Tagged;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
-import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +20,11 @@ import java.util.OptionalLong;
  *
  * @param targets for each partition, the next offset that the group will read
  */
-public record SeekCommand(String group, Instant soughtAt, List<Target> targets, Mode mode)
+public record SeekCommand(
+        String group,
+        Instant soughtAt,
+        List<Target> targets,
+        @Tagged(tag = 1, level = FeatureLevels.RELEASE_0_7) Mode mode)
         implements Command<List<SeekCommand.Sought>> {
 
     public SeekCommand {
@@ -85,7 +90,7 @@ public record SeekCommand(String group, Instant soughtAt, List<Target> targets, 
 
     @Override
     public CommandType type() {
-        return mode == Mode.MOVE ? CommandType.SEEK : CommandType.SEEK_QUEUE;
+        return CommandType.SEEK;
     }
 
     @Override
@@ -105,14 +110,6 @@ public record SeekCommand(String group, Instant soughtAt, List<Target> targets, 
         Fields.put(out, group);
         Fields.put(out, soughtAt);
         Fields.put(out, targets, each -> each.pack(out));
-        if (mode != Mode.MOVE) {
-            out.add(mode);
-        }
-    }
-
-    public static SeekCommand readWithMode(ByteBuffer source) {
-        SeekCommand seek = read(source);
-        return new SeekCommand(seek.group, seek.soughtAt, seek.targets, new Unpacker(source).nextOf(Mode.values()));
     }
 
     public static SeekCommand read(ByteBuffer source) {

@@ -198,10 +198,10 @@ public record LeaseCommand(
     }
 
     @Override
-    public int requiredLevel() {
+    public int levelOfValues() {
         return hasOptionalFields() || demands.stream().anyMatch(demand -> demand.lease.hasDeadline())
                 ? FeatureLevels.RELEASE_0_6
-                : Command.super.requiredLevel();
+                : 0;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.mq.core.command.queue;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.Packer;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Unpacker;
@@ -40,7 +41,15 @@ public record RedriveCommand(
 
     @Override
     public CommandType type() {
-        return step.compareTo(Step.CANCEL) <= 0 ? CommandType.REDRIVE : CommandType.REDRIVE_MORE;
+        return CommandType.REDRIVE;
+    }
+
+    @Override
+    public int levelOfValues() {
+        return switch (step) {
+            case START, ADD, STOP, RESUME, CANCEL -> 0;
+            case ADD_TO_RUNNING, ADD_TO_STOPPED, IMMEDIATE -> FeatureLevels.RELEASE_0_7;
+        };
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandTraits.MetadataCost;
 import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.QueueCosts;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Packer;
@@ -45,14 +46,22 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
         DISCARD_DEAD,
         /** Like {@code SKIP}, but applies only to a parked message. */
         DISCARD_PARKED,
-        /** Drops a message that is neither leased nor dead, even an unread one. Needs the feature level of 0.6. */
+        /** Drops a message that is neither leased nor dead, even an unread one. */
         CANCEL,
-        /** Like {@code RENEW}, but also restores an expired lease whose message is ready. Requires feature level 10. */
+        /** Like {@code RENEW}, but also restores an expired lease whose message is ready. */
         REVIVE,
-        /** Like {@code DISCARD_DEAD}, but spares a message that waits in a redrive. Requires feature level 11. */
+        /** Like {@code DISCARD_DEAD}, but spares a message that waits in a redrive. */
         DISCARD_DEAD_IN_BULK,
-        /** Like {@code DISCARD_PARKED}, but spares a message that waits in a redrive. Requires feature level 11. */
+        /** Like {@code DISCARD_PARKED}, but spares a message that waits in a redrive. */
         DISCARD_PARKED_IN_BULK;
+
+        private int level() {
+            return switch (this) {
+                case ACK, RELEASE, NACK, REJECT, RENEW, PARK, FILTER, MISS, COMMIT, FREE, SKIP -> 0;
+                case DISCARD_DEAD, DISCARD_PARKED, CANCEL, REVIVE -> 0;
+                case DISCARD_DEAD_IN_BULK, DISCARD_PARKED_IN_BULK -> FeatureLevels.RELEASE_0_7;
+            };
+        }
 
         /** Returns whether the action can drop an unreadable range, and so has an end offset instead of a lease. */
         public boolean dropsRanges() {
@@ -118,6 +127,15 @@ public record SettleCommand(QueueId queue, long now, RetryPolicy retries, List<M
     @Override
     public CommandType type() {
         return CommandType.SETTLE;
+    }
+
+    @Override
+    public int levelOfValues() {
+        int level = 0;
+        for (MessageSettlement each : settlements) {
+            level = Math.max(level, each.action.level());
+        }
+        return level;
     }
 
     @Override

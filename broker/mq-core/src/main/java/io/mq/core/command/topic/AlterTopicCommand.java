@@ -40,8 +40,8 @@ public record AlterTopicCommand(int topicId, int partitions, TopicConfig change,
     }
 
     @Override
-    public int requiredLevel() {
-        return Math.max(type().level(), change.level());
+    public int levelOfValues() {
+        return change.level();
     }
 
     @Override

@@ -58,8 +58,8 @@ public record CreateTopicCommand(
     }
 
     @Override
-    public int requiredLevel() {
-        return Math.max(type().level(), config.level());
+    public int levelOfValues() {
+        return config.level();
     }
 
     @Override

@@ -49,8 +49,8 @@ public record PutTopicCommand(Topic topic, boolean hasPlacement, boolean isTagge
     }
 
     @Override
-    public int requiredLevel() {
-        return Math.max(type().level(), topic.config().level());
+    public int levelOfValues() {
+        return topic.config().level();
     }
 
     @Override

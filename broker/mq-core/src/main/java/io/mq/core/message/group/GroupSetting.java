@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  */
 public final class GroupSetting<T> extends TaggedSetting<T> {
 
-    static final TaggedFields<GroupSetting<?>> FIELDS = new TaggedFields<>("group");
+    static final TaggedFields<GroupSetting<?>> FIELDS = new TaggedFields<>("group setting");
 
     public static final GroupSetting<GroupRecord.Kind> KIND = ofAllGroups(
             1, 6, "ackMode", Encoding.ofEnum(GroupRecord.Kind.class), GroupRecord.Kind.LOG, UnaryOperator.identity());

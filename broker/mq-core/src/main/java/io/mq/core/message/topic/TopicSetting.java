@@ -21,7 +21,7 @@ public final class TopicSetting<T> extends TaggedSetting<T> {
     private static final Encoding<KafkaTopicConfig> KAFKA =
             new Encoding<>(KafkaTopicConfig.class, (out, config) -> config.pack(out), KafkaTopicConfig::unpack);
 
-    static final TaggedFields<TopicSetting<?>> FIELDS = new TaggedFields<>("topic");
+    static final TaggedFields<TopicSetting<?>> FIELDS = new TaggedFields<>("topic setting");
 
     /** The minimum time that a message is kept; {@link TopicConfig#FOREVER} for no limit. */
     public static final TopicSetting<Duration> RETENTION =
