@@ -56,7 +56,7 @@ class PartialMemberTest {
 
             removeSecondNode(cluster, "0");
             await().atMost(SOON).until(() -> !leaving.isReady());
-            // The node asks every two seconds whether it was removed.
+            // The node checks every second whether it was removed.
             await().atMost(SOON).during(Duration.ofSeconds(3)).until(leaving::isMember);
 
             removeSecondNode(cluster, "1");

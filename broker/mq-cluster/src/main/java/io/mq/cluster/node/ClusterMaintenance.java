@@ -28,12 +28,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -112,7 +109,7 @@ final class ClusterMaintenance {
         this.voters = new VoterCoordinator(config.replicationFactor(), peers, task, nanoClock);
         this.peerStates = new PeerStates(peers, nanoClock);
         this.diagnosis = ElectionDiagnosis.ofThisProcess(ratis.electionTimeout(), ClusterNode.TICK_MILLIS, nanoClock);
-        this.removal = new RemovalDetector(peers, ratis.electionTimeout(), nanoClock);
+        this.removal = new RemovalDetector(nanoClock);
         this.marks = new MarkExchange(rollbacks, peers, nanoClock);
         this.rollback = new RollbackRecovery(rollbacks, removal, ratis, shards, this::changePeerId);
     }
@@ -304,14 +301,15 @@ final class ClusterMaintenance {
             Optional<ShardStatus> own = Optional.ofNullable(open.get(shard.shard()));
             shard.monitor().step(self.peerId(), isKeepingUp, diagnosis.wasPaused(), own, others);
             voters.setFindings(shard.shard(), shard.monitor().replication().findings());
+            removal.step(current, shard.shard(), own, others);
         }
         fullVoter = open.values().stream()
                 .flatMap(shard -> PeerStates.findFullVoter(others, members, shard).stream())
                 .findFirst();
-        boolean isMember = current.standing() == Standing.MEMBER;
         marks.step(self, members, open);
-        removal.step(current, members, shardsWithoutLeader(open, isMember || current.isRejoining()));
-        if (!isMember && allShardsMatch(open, status -> isReplica(status) && status.isConfigurationCommitted())) {
+        if (current.standing() != Standing.MEMBER
+                && open.size() == shards.size()
+                && open.values().stream().allMatch(status -> status.hasAdded(self.peerId()))) {
             saveIdentity(current.with(Standing.MEMBER));
         }
         connector.reconnectReturned(self, members, others);
@@ -340,33 +338,9 @@ final class ClusterMaintenance {
                 .toList();
     }
 
-    /**
-     * Returns the shards from which this node may have been removed. A shard qualifies if this node has joined it, but
-     * now knows no leader, has closed the Raft log, or is no longer listed as a replica.
-     */
-    private Set<String> shardsWithoutLeader(Map<String, ShardStatus> open, boolean isMember) {
-        return shards.stream()
-                .map(ReplicaMaintenance::shard)
-                .filter(shard -> {
-                    ShardStatus status = open.get(shard);
-                    boolean isReplica = status != null && isReplica(status);
-                    boolean isLed = isReplica && status.leader().isPresent();
-                    return (isMember || isReplica) && !isLed;
-                })
-                .collect(Collectors.toSet());
-    }
-
     /** Returns a follower whose disk is full, and without which a shard has no majority. */
     Optional<String> fullVoter() {
         return fullVoter;
-    }
-
-    private boolean isReplica(ShardStatus status) {
-        return status.replicas().contains(self.peerId());
-    }
-
-    private boolean allShardsMatch(Map<String, ShardStatus> open, Predicate<ShardStatus> condition) {
-        return open.size() == shards.size() && open.values().stream().allMatch(condition);
     }
 
     // --- requests from other threads, run on the maintenance thread ---

@@ -3,68 +3,55 @@ package io.mq.cluster.node;
 import io.mq.cluster.peer.ClusterIdentity;
 import io.mq.cluster.peer.ClusterIdentity.Standing;
 import io.mq.cluster.peer.NodeInfo;
-import io.mq.cluster.peer.NodeRequest;
-import io.mq.cluster.peer.NodeState;
 import io.mq.cluster.peer.PeerStates;
-import io.mq.cluster.peer.Peers;
-import io.mq.cluster.ratis.ElectionTimeout;
+import io.mq.cluster.peer.PeerStates.Sample;
 import io.mq.cluster.ratis.ShardStatus;
-import java.io.IOException;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
  * Detects that this node was removed from the cluster while it was unreachable. Leaders do not contact a removed node,
  * so all that the node notices is that its shards have no leader. Whenever a shard has no known leader, this class
- * therefore asks the other nodes whether this node is still a member. Confined to one thread.
+ * therefore looks for this node in the other nodes' states. Confined to one thread.
  */
 final class RemovalDetector {
 
-    private static final Duration INTERVAL = Duration.ofSeconds(2);
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
-
-    private final Peers peers;
-    private final Duration timeout;
     private final LongSupplier nanoClock;
 
-    private long lastPollNanos;
+    /** When each joined shard lost its leader. An earlier sample may date from before this node had joined. */
+    private final Map<String, Long> leaderlessNanos = new HashMap<>();
 
-    /** Whether another node has confirmed the removal. Volatile, because responses arrive on other threads. */
-    private volatile boolean isRemoved;
+    private boolean isRemoved;
 
     /** A peer id of this node that a leader has replaced with another one, or an empty string. */
-    private volatile String replacedPeerId = "";
+    private String replacedPeerId = "";
 
-    RemovalDetector(Peers peers, ElectionTimeout election, LongSupplier nanoClock) {
-        this.peers = peers;
-        this.timeout = election.extend(TIMEOUT);
+    RemovalDetector(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
-        this.lastPollNanos = nanoClock.getAsLong();
     }
 
-    /**
-     * Polls the other nodes if a poll is due. The result appears later in {@link #isRemoved}.
-     *
-     * @param leaderlessShards the joined shards whose leader this node does not know
-     */
-    void step(ClusterIdentity self, List<NodeInfo> members, Set<String> leaderlessShards) {
-        long now = nanoClock.getAsLong();
-        if (leaderlessShards.isEmpty() || now - lastPollNanos < INTERVAL.toNanos()) {
+    /** @param own the status of this node's replica of the shard; empty if its Raft log is closed */
+    void step(ClusterIdentity self, String shard, Optional<ShardStatus> own, List<Sample> others) {
+        boolean hasJoined = self.standing() == Standing.MEMBER
+                || self.isRejoining()
+                || own.filter(status -> status.hasAdded(self.peerId())).isPresent();
+        boolean isLed = own.filter(status -> status.replicas().contains(self.peerId()))
+                .flatMap(ShardStatus::leader)
+                .isPresent();
+        if (!hasJoined || isLed) {
+            leaderlessNanos.remove(shard);
             return;
         }
-        lastPollNanos = now;
-        byte[] request = new NodeRequest.AskState().encoded();
-        for (NodeInfo member : members) {
-            if (!member.nodeId().equals(self.nodeId())) {
-                var unused = peers.ask(member.nodeId(), request, timeout)
-                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                        .thenAccept(answer ->
-                                settledLeaders(answer, leaderlessShards).forEach(shard -> check(self, shard)));
-            }
-        }
+        long since = leaderlessNanos.computeIfAbsent(shard, name -> nanoClock.getAsLong());
+        List<Sample> recent =
+                others.stream().filter(other -> other.askedNanos() - since > 0).toList();
+        // An uncommitted removal may still be undone.
+        PeerStates.statusAtLeader(recent, shard, 0)
+                .filter(ShardStatus::isConfigurationCommitted)
+                .ifPresent(atLeader -> check(self, atLeader));
     }
 
     private void check(ClusterIdentity self, ShardStatus atLeader) {
@@ -76,26 +63,10 @@ final class RemovalDetector {
     }
 
     /**
-     * Returns the shards in another node's response that can prove a removal. The responding node must lead the shard,
-     * and its Raft configuration must be committed, because an uncommitted removal may still be undone.
-     */
-    private static List<ShardStatus> settledLeaders(byte[] answer, Set<String> leaderlessShards) {
-        try {
-            NodeState state = NodeState.decode(answer);
-            return leaderlessShards.stream()
-                    .flatMap(name -> state.shard(name).stream())
-                    .filter(shard -> shard.isLeading() && shard.isConfigurationCommitted())
-                    .toList();
-        } catch (IOException e) {
-            return List.of();
-        }
-    }
-
-    /**
      * Returns whether a shard may still need this node's vote. A node is removed from one shard after another, and each
      * removal needs a majority of the old voters too.
      */
-    static boolean isStillNeeded(NodeInfo self, List<NodeInfo> members, List<PeerStates.Sample> others) {
+    static boolean isStillNeeded(NodeInfo self, List<NodeInfo> members, List<Sample> others) {
         List<String> rest = members.stream()
                 .map(NodeInfo::peerId)
                 .filter(peer -> !peer.equals(self.peerId()))

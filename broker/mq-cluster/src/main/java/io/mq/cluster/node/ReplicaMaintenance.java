@@ -175,7 +175,7 @@ final class ReplicaMaintenance {
         }
         isLogClosed = false;
         ShardStatus status = components.replica().status();
-        if (mayJoin && !status.replicas().contains(self.peerId())) {
+        if (mayJoin && !status.hasAdded(self.peerId())) {
             askToJoin(self, members);
         }
         if (status.leader().isPresent()) {
@@ -188,8 +188,7 @@ final class ReplicaMaintenance {
         whyUnfit = whyStalled.or(components.checksums()::whyDiverged).or(lag::whyLagging);
         Optional<ShardStatus> atLeader = PeerStates.statusAtLeader(others, shard(), status.term());
         // Ratis learns of no new leader while its disk is stalled, or before that leader has added this replica. The
-        // node
-        // must still point its clients there.
+        // node must still point its clients there.
         ShardStatus known = atLeader.filter(leader -> isLagging() || (mayJoin && leader.term() > status.term()))
                 .map(status::withLeaderOf)
                 .orElse(status);

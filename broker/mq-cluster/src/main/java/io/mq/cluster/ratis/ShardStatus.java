@@ -44,6 +44,11 @@ public record ShardStatus(
         return all;
     }
 
+    /** Returns whether a committed configuration lists the replica. An uncommitted one may still be discarded. */
+    public boolean hasAdded(String peerId) {
+        return isConfigurationCommitted && replicas().contains(peerId);
+    }
+
     /** Returns this replica's status as a follower of the leader that reported {@code atLeader}. */
     public ShardStatus withLeaderOf(ShardStatus atLeader) {
         return new ShardStatus(

@@ -9,6 +9,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * Passes a leader's install-snapshot requests to one follower's Raft log, one at a time.
@@ -82,8 +83,25 @@ public final class SnapshotRequests {
                 || replica.getInfo().getLastAppliedIndex() != appliedAtAdoption;
     }
 
+    /**
+     * Returns whether the request's sender has since appended a newer configuration. A request that has timed out can
+     * arrive after the replica was added. Ratis would go back to the configuration without the replica, which would then
+     * wait to be added until the next election.
+     */
+    private static boolean isOvertaken(InstallSnapshotRequestProto request, Division replica) {
+        long index = replica.getRaftConf().getLogEntryIndex();
+        if (index <= request.getLastRaftConfigurationLogEntryProto().getIndex()) {
+            return false;
+        }
+        TermIndex entry = replica.getRaftLog().getTermIndex(index);
+        return entry != null && entry.getTerm() == request.getLeaderTerm();
+    }
+
     private InstallSnapshotReplyProto adopt(RaftServer server, Division replica, InstallSnapshotRequestProto request)
             throws IOException {
+        if (isOvertaken(request, replica)) {
+            throw new IOException("the leader has changed the configuration since it sent this request");
+        }
         InstallSnapshotReplyProto reply = server.installSnapshot(request);
         adopted = request.getLastRaftConfigurationLogEntryProto();
         appliedAtAdoption = replica.getInfo().getLastAppliedIndex();

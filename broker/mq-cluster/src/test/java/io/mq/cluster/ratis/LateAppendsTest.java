@@ -3,6 +3,7 @@ package io.mq.cluster.ratis;
 import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.cluster.ratis.ReplicaGroup.Replica;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -160,6 +162,22 @@ class LateAppendsTest {
         assertSuccess(replacing);
         await().atMost(SOON).until(() -> follower.machine().lastIndex() == index);
         assertThat(follower.machine().applied()).containsExactly("obsolete", "committed", "committed");
+    }
+
+    @Test
+    void lateSnapshotRequestDoesNotUndoTheFollowersAddition() throws IOException {
+        ShardStatus before = follower.shard().status();
+        InstallSnapshotRequestProto.Builder late = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(head())
+                .setLeaderTerm(before.term())
+                .setLastRaftConfigurationLogEntryProto(
+                        follower.division().getRaftLog().get(0));
+        late.getNotificationBuilder().getFirstAvailableTermIndexBuilder().setTerm(1);
+
+        Throwable refusal = catchThrowable(() -> server.installSnapshot(late.build()));
+
+        assertThat(follower.shard().status().voters()).contains(follower.id());
+        assertThat(refusal).hasMessageContaining("has changed the configuration");
     }
 
     /**
