@@ -481,7 +481,11 @@ class StockServersIT {
             node.server().awaitDeployment();
             node.server()
                     .await()
-                    .until(() -> node.getFromServer("/health/ready").statusCode() == 200);
+                    .untilAsserted(() -> assertThat(
+                                    node.getFromServer("/health/ready").statusCode())
+                            // A stock server's health response does not say why the node is not ready.
+                            .as(() -> node.get(Login.NONE, "/api/v1/health").body())
+                            .isEqualTo(200));
             for (String path : List.of("/api/v1/topics", "/api/v1/health", "/metrics", "/")) {
                 String what = node + " " + path;
                 assertThat(node.status(path, "Host: localhost")).as(what).isEqualTo(200);
