@@ -68,7 +68,7 @@ public final class MethodPermissions {
     void authorize(String method, Session session) {
         switch (requirement(method)) {
             case AUTHENTICATED -> session.requireUser();
-            case DESCRIBE_CLUSTER -> session.requireClusterVisible();
+            case DESCRIBE_CLUSTER -> session.cluster().requireVisible();
             case NONE -> {}
         }
     }

@@ -17,22 +17,23 @@ record CoordinatorMessageSource(Session session, String group, String client) im
 
     @Override
     public Subscription subscribe(SubscribeRequest request, Subscriber subscriber) {
-        return session.subscribe(request, subscriber);
+        return session.reader().subscribe(request, subscriber);
     }
 
     @Override
     public CompletableFuture<Committed> commit(ConsumeCommit commit) {
-        return session.commit(
-                group,
-                commit.getTopic(),
-                commit.getPartition(),
-                commit.getOffset(),
-                commit.getMetadata(),
-                commit.getGeneration());
+        return session.groups()
+                .commit(
+                        group,
+                        commit.getTopic(),
+                        commit.getPartition(),
+                        commit.getOffset(),
+                        commit.getMetadata(),
+                        commit.getGeneration());
     }
 
     @Override
     public void cancelledAfter(LargeMessage message) {
-        LargeMessageTracker.report(message, session.stuckReaders(), group, client);
+        LargeMessageTracker.report(message, session.reader().stuckReaders(), group, client);
     }
 }

@@ -70,7 +70,10 @@ public final class GroupCoordinators implements Closeable {
     public MessageSource messageSource(Session session, ConsumeInit init, String client) {
         if (init.hasShard()) {
             return new ShardMessageSource(
-                    new TopicFetchSessions(session, init), session.stuckReaders(), init.getConsumerGroup(), client);
+                    new TopicFetchSessions(session, init),
+                    session.reader().stuckReaders(),
+                    init.getConsumerGroup(),
+                    client);
         }
         return broker.router().servesFetchSessions()
                 ? new ProxyMember(this, session, init, client, loops.currentOrNext())

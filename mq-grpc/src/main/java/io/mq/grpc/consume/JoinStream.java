@@ -138,9 +138,9 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
     private void join(List<SubscribeRequest> requests) {
         Set<Integer> shards = new HashSet<>();
         for (SubscribeRequest request : requests) {
-            subscriptions.add(
-                    session.subscribe(request.with(new DeliveryRole.Assigning(rejoin(request.topic()))), this));
-            Topic topic = session.consumedTopic(request.topic());
+            subscriptions.add(session.reader()
+                    .subscribe(request.with(new DeliveryRole.Assigning(rejoin(request.topic()))), this));
+            Topic topic = session.reader().consumedTopic(request.topic());
             IntStream.range(0, topic.partitions()).map(topic::shardOf).forEach(shards::add);
         }
         call.onNext(ConsumeMessages.ready(init.getConsumerId(), config.heartbeatInterval(), shards.size()));
@@ -174,7 +174,7 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
 
     private void reportLargeMessage(LargeMessage message) {
         if (assignments.containsKey(new OwnedKey(message.getTopic(), message.getPartition()))) {
-            LargeMessageTracker.report(message, session.stuckReaders(), init.getConsumerGroup(), client);
+            LargeMessageTracker.report(message, session.reader().stuckReaders(), init.getConsumerGroup(), client);
         }
     }
 

@@ -31,7 +31,7 @@ final class TopicFetchSessions {
     }
 
     Subscription open(SubscribeRequest request, Subscriber subscriber) {
-        FetchSession fetchSession = session.openFetchSession(request, shard, subscriber);
+        FetchSession fetchSession = session.reader().openFetchSession(request, shard, subscriber);
         byTopic.put(request.topic(), fetchSession);
         return fetchSession.subscription();
     }
@@ -42,13 +42,14 @@ final class TopicFetchSessions {
     }
 
     CompletableFuture<Committed> commit(ConsumeCommit commit) {
-        return session.commitFetched(
-                group,
-                commit.getTopic(),
-                commit.getPartition(),
-                commit.getOffset(),
-                commit.getMetadata(),
-                commit.getGeneration());
+        return session.groups()
+                .commitFetched(
+                        group,
+                        commit.getTopic(),
+                        commit.getPartition(),
+                        commit.getOffset(),
+                        commit.getMetadata(),
+                        commit.getGeneration());
     }
 
     void end(BrokerException reason) {

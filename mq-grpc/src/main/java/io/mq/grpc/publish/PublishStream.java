@@ -168,7 +168,8 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
         isInitialised = true;
         hasProducer = init.getProducerId() != 0;
         isGathering = init.getGatherResults();
-        var unused = session.startProducer(PublishStreamMessages.opening(init))
+        var unused = session.publisher()
+                .startProducer(PublishStreamMessages.opening(init))
                 .whenCompleteAsync((start, failure) -> started(init.getTopic(), start, failure), loop);
     }
 
@@ -187,13 +188,13 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
                 PARTITIONS_CHECK_MILLIS,
                 PARTITIONS_CHECK_MILLIS,
                 TimeUnit.MILLISECONDS);
-        call.onNext(PublishStreamMessages.ready(start, session.batchBytesMax()));
+        call.onNext(PublishStreamMessages.ready(start, session.publisher().batchBytesMax()));
         requestNext();
     }
 
     /** Makes the client reconnect if the topic has gained partitions, because its keys now belong to other ones. */
     private boolean endIfOutdated() {
-        int current = session.partitionsOf(topic);
+        int current = session.publisher().partitionsOf(topic);
         if (current > partitions && endReason == null) {
             endReason = BrokerException.of(
                     Reason.NOT_LEADER,
@@ -227,11 +228,12 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
 
     private CompletableFuture<Published> submit(ReceivedFrame frame) {
         try {
-            return session.publishBatch(
-                    topic,
-                    frame.partition(),
-                    PublishStreamMessages.batch(frame, hasProducer),
-                    RecordMessages.durability(frame.durability()));
+            return session.publisher()
+                    .publishBatch(
+                            topic,
+                            frame.partition(),
+                            PublishStreamMessages.batch(frame, hasProducer),
+                            RecordMessages.durability(frame.durability()));
         } catch (BrokerException e) {
             return session.refusals().fail(e);
         }

@@ -5,7 +5,9 @@ import io.grpc.stub.StreamObserver;
 import io.mq.core.access.Permission;
 import io.mq.core.broker.Broker;
 import io.mq.core.session.AccessAdministration;
+import io.mq.core.session.ClusterSession;
 import io.mq.core.session.Session;
+import io.mq.core.session.TokenAdministration;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.wire.AccessMessages;
 import io.mq.grpc.wire.ClusterMessages;
@@ -107,41 +109,41 @@ public final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void describeCluster(DescribeClusterRequest request, StreamObserver<ClusterDescription> caller) {
-        sendCluster(caller, Session::describeCluster);
+        sendCluster(caller, ClusterSession::describe);
     }
 
     @Override
     public void drainNode(DrainNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        sendCluster(caller, session -> session.drainNode(request.getNodeId()));
+        sendCluster(caller, cluster -> cluster.drainNode(request.getNodeId()));
     }
 
     @Override
     public void resumeNode(ResumeNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        sendCluster(caller, session -> session.resumeNode(request.getNodeId()));
+        sendCluster(caller, cluster -> cluster.resumeNode(request.getNodeId()));
     }
 
     @Override
     public void removeNode(RemoveNodeRequest request, StreamObserver<ClusterDescription> caller) {
-        sendCluster(caller, session -> session.removeNode(request.getNodeId()));
+        sendCluster(caller, cluster -> cluster.removeNode(request.getNodeId()));
     }
 
     @Override
     public void transferLeader(TransferLeaderRequest request, StreamObserver<ClusterDescription> caller) {
-        sendCluster(caller, session -> session.transferLeader(request.getShard(), request.getNodeId()));
+        sendCluster(caller, cluster -> cluster.transferLeader(request.getShard(), request.getNodeId()));
     }
 
     @Override
     public void finishUpgrade(FinishUpgradeRequest request, StreamObserver<ClusterDescription> caller) {
-        sendCluster(caller, Session::finishUpgrade);
+        sendCluster(caller, ClusterSession::finishUpgrade);
     }
 
     private void sendCluster(
             StreamObserver<ClusterDescription> caller,
-            Function<Session, CompletableFuture<io.mq.core.cluster.ClusterDescription>> operation) {
+            Function<ClusterSession, CompletableFuture<io.mq.core.cluster.ClusterDescription>> operation) {
         responses.send(caller, () -> {
             Session session = auth.currentSession();
             return operation
-                    .apply(session)
+                    .apply(session.cluster())
                     .thenApplyAsync(cluster -> ClusterMessages.toProto(cluster, session.historyId()), responses.loop());
         });
     }
@@ -270,10 +272,10 @@ public final class AdminService extends AdminServiceImplBase {
 
     @Override
     public void listTokens(ListTokensRequest request, StreamObserver<ListTokensResponse> caller) {
-        AccessAdministration access = auth.currentSession().access();
+        TokenAdministration tokens = auth.currentSession().tokens();
         responses.compute(caller, () -> {
             ListTokensResponse.Builder response = ListTokensResponse.newBuilder();
-            access.tokens().forEach(token -> response.addTokens(AccessMessages.toProto(token)));
+            tokens.list().forEach(token -> response.addTokens(AccessMessages.toProto(token)));
             return response.build();
         });
     }
@@ -283,8 +285,8 @@ public final class AdminService extends AdminServiceImplBase {
         responses.send(
                 caller,
                 () -> auth.currentSession()
-                        .access()
-                        .createToken(
+                        .tokens()
+                        .create(
                                 request.getOwner().isEmpty() ? Optional.empty() : Optional.of(request.getOwner()),
                                 request.getLabel(),
                                 request.hasExpiresIn()
@@ -300,7 +302,7 @@ public final class AdminService extends AdminServiceImplBase {
     public void deleteToken(DeleteTokenRequest request, StreamObserver<DeleteTokenResponse> caller) {
         responses.send(
                 caller,
-                () -> auth.currentSession().access().deleteToken(request.getId()),
+                () -> auth.currentSession().tokens().delete(request.getId()),
                 done -> DeleteTokenResponse.getDefaultInstance());
     }
 

@@ -115,12 +115,13 @@ public final class BatchCalls {
                     int bytesMax = Math.min(
                             FetchMessages.bytesMax(request), outbound.isMemoryShort() ? FrameSize.MIN : FrameSize.MAX);
                     return outbound.read(
-                            () -> session.fetchBatches(
-                                    request.getTopic(),
-                                    request.getPartition(),
-                                    request.getOffset(),
-                                    bytesMax,
-                                    FetchMessages.wait(request)),
+                            () -> session.reader()
+                                    .fetchBatches(
+                                            request.getTopic(),
+                                            request.getPartition(),
+                                            request.getOffset(),
+                                            bytesMax,
+                                            FetchMessages.wait(request)),
                             fetched -> fetched.batches().remaining(),
                             responses.loop());
                 },
@@ -144,13 +145,14 @@ public final class BatchCalls {
                 caller,
                 () -> {
                     session.requirePublishQuota();
-                    return session.publishBatch(
-                            frame.topic(),
-                            frame.partition(),
-                            PublishStreamMessages.batch(frame, true),
-                            RecordMessages.durability(frame.durability()),
-                            frame.due(),
-                            RecordMessages.deduplicationId(frame.deduplicationId()));
+                    return session.publisher()
+                            .publishBatch(
+                                    frame.topic(),
+                                    frame.partition(),
+                                    PublishStreamMessages.batch(frame, true),
+                                    RecordMessages.durability(frame.durability()),
+                                    frame.due(),
+                                    RecordMessages.deduplicationId(frame.deduplicationId()));
                 },
                 PublishStreamMessages::toProto);
     }

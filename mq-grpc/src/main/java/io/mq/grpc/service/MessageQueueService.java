@@ -105,8 +105,8 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = auth.currentSession();
         responses.send(
                 caller,
-                () -> session.createTopic(
-                        request.getName(), request.getPartitions(), TopicMessages.config(request.getConfig())),
+                () -> session.topics()
+                        .create(request.getName(), request.getPartitions(), TopicMessages.config(request.getConfig())),
                 created -> CreateTopicResponse.newBuilder()
                         .setSuccess(true)
                         .setTopic(describe(session, created.topic()))
@@ -117,7 +117,8 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     @Override
     public void publish(PublishRequest request, StreamObserver<PublishResponse> caller) {
         Session session = auth.currentSession();
-        responses.send(caller, () -> session.publish(RecordMessages.request(request)), RecordMessages::toProto);
+        responses.send(
+                caller, () -> session.publisher().publish(RecordMessages.request(request)), RecordMessages::toProto);
     }
 
     @Override
@@ -187,12 +188,13 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = auth.currentSession();
         responses.sendLarge(
                 caller,
-                () -> session.peek(
-                        request.getTopic(),
-                        request.getPartition(),
-                        StartPositions.of("from", request.getFrom()),
-                        FetchMessages.messagesMax(request),
-                        FetchMessages.PEEK_BYTES_MAX),
+                () -> session.reader()
+                        .peek(
+                                request.getTopic(),
+                                request.getPartition(),
+                                StartPositions.of("from", request.getFrom()),
+                                FetchMessages.messagesMax(request),
+                                FetchMessages.PEEK_BYTES_MAX),
                 FetchMessages::bytes,
                 FetchMessages::toProto);
     }
@@ -202,12 +204,13 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = auth.currentSession();
         responses.send(
                 caller,
-                () -> session.commit(
-                        request.getConsumerGroup(),
-                        request.getTopic(),
-                        request.getPartition(),
-                        request.getOffset(),
-                        request.getMetadata()),
+                () -> session.groups()
+                        .commit(
+                                request.getConsumerGroup(),
+                                request.getTopic(),
+                                request.getPartition(),
+                                request.getOffset(),
+                                request.getMetadata()),
                 committed -> CommitOffsetResponse.newBuilder()
                         .setSuccess(true)
                         .setCommittedOffset(committed.offset())
@@ -219,7 +222,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = auth.currentSession();
         responses.compute(caller, () -> {
             Page<TopicDescription> page = Page.of(
-                    session.topics(),
+                    session.topics().list(),
                     description -> description.topic().name(),
                     new Page.Request(request.getNamePrefix(), request.getPageToken(), request.getPageSize()));
             ListTopicsResponse.Builder response =
@@ -233,10 +236,10 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     public void describeTopic(DescribeTopicRequest request, StreamObserver<DescribeTopicResponse> caller) {
         Session session = auth.currentSession();
         responses.compute(caller, () -> {
-            var description = session.describeTopic(request.getName());
+            var description = session.topics().describe(request.getName());
             return DescribeTopicResponse.newBuilder()
                     .setTopic(TopicMessages.toProto(description))
-                    .addAllAbsentGroups(session.absentGroups(description.topic()).stream()
+                    .addAllAbsentGroups(session.topics().absentGroups(description.topic()).stream()
                             .map(IdleGroupMessages::toProto)
                             .toList())
                     .build();
@@ -255,7 +258,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     }
 
     private static io.mq.proto.TopicDescription describe(Session session, Topic topic) {
-        return TopicMessages.toProto(session.describeTopic(topic));
+        return TopicMessages.toProto(session.topics().describe(topic));
     }
 
     @Override
@@ -294,7 +297,9 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     public void fetchOffsets(FetchOffsetsRequest request, StreamObserver<FetchOffsetsResponse> caller) {
         Session session = auth.currentSession();
         responses.compute(
-                caller, () -> GroupMessages.toOffsets(session.offsets(request.getConsumerGroup(), request.getTopic())));
+                caller,
+                () -> GroupMessages.toOffsets(
+                        session.groups().offsets(request.getConsumerGroup(), request.getTopic())));
     }
 
     @Override
@@ -309,7 +314,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Session session = auth.currentSession();
         responses.compute(caller, () -> {
             Page<String> page = Page.of(
-                    session.groups(),
+                    session.groups().names(),
                     Function.identity(),
                     new Page.Request(request.getNamePrefix(), request.getPageToken(), request.getPageSize()));
             return ListConsumerGroupsResponse.newBuilder()
@@ -323,7 +328,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
     public void describeConsumerGroup(
             DescribeConsumerGroupRequest request, StreamObserver<DescribeConsumerGroupResponse> caller) {
         Session session = auth.currentSession();
-        responses.compute(caller, () -> GroupMessages.toProto(session.describeGroup(request.getConsumerGroup())));
+        responses.compute(caller, () -> GroupMessages.toProto(session.groups().describe(request.getConsumerGroup())));
     }
 
     @Override

@@ -84,7 +84,9 @@ public final class ConsumeMessages {
     /** Returns the request, with a generated consumer id if it names a group but no consumer id. */
     public static ConsumeInit withConsumerId(ConsumeInit init, Session session) {
         return init.getConsumerId().isEmpty() && !init.getConsumerGroup().isEmpty()
-                ? init.toBuilder().setConsumerId(session.newConsumerId()).build()
+                ? init.toBuilder()
+                        .setConsumerId(session.reader().newConsumerId())
+                        .build()
                 : init;
     }
 

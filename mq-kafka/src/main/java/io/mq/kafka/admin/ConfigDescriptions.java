@@ -88,7 +88,8 @@ final class ConfigDescriptions {
             case TOPIC ->
                 configs
                         .values(call.session()
-                                .describeTopic(resource.resourceName())
+                                .topics()
+                                .describe(resource.resourceName())
                                 .topic()
                                 .config())
                         .entrySet()
@@ -102,7 +103,7 @@ final class ConfigDescriptions {
     }
 
     private List<Entry> ofBroker(Call call, String id) {
-        call.session().requireClusterVisible();
+        call.session().cluster().requireVisible();
         if (id.isEmpty()) {
             // The empty name stands for the dynamic settings of all brokers, and mq has none.
             return List.of();

@@ -19,7 +19,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 record LogDirs(BrokerStatus status) {
 
     CompletableFuture<DescribeLogDirsResponseData> describe(Call call, DescribeLogDirsRequestData request) {
-        call.session().requireClusterVisible();
+        call.session().cluster().requireVisible();
         boolean isAll = request.topics() == null;
         Map<String, Set<Integer>> wanted = new HashMap<>();
         if (!isAll) {
@@ -28,7 +28,7 @@ record LogDirs(BrokerStatus status) {
         DescribeLogDirsResult directory = new DescribeLogDirsResult()
                 .setLogDir(status.dataDirectory().toString())
                 .setUsableBytes(status.usableDiskBytes());
-        for (TopicDescription topic : call.session().topics()) {
+        for (TopicDescription topic : call.session().topics().list()) {
             String name = topic.topic().name();
             List<DescribeLogDirsPartition> partitions = topic.partitions().stream()
                     .filter(each -> isAll || wanted.getOrDefault(name, Set.of()).contains(each.partition()))

@@ -103,7 +103,7 @@ final class TopicChanges {
             topics.validateCreation(name, partitions, config);
             return CompletableFuture.completedFuture(result);
         }
-        return call.session().createTopic(name, partitions, config).thenApply(created -> {
+        return call.session().topics().create(name, partitions, config).thenApply(created -> {
             if (!created.isNew()) {
                 throw exists(name);
             }
@@ -208,16 +208,16 @@ final class TopicChanges {
     /** Returns a topic, or throws if the caller may not alter it. */
     static Topic alterable(Session session, String name) {
         session.authorizer().require(Operation.ALTER, Kind.TOPIC, name);
-        return session.describeTopic(name).topic();
+        return session.topics().describe(name).topic();
     }
 
     /** @param topic from {@link #alterable} */
     CompletableFuture<Topic> alter(Session session, Topic topic, int partitions, TopicConfig change, boolean isDryRun) {
         if (isDryRun) {
-            session.requireMayAlter(topic.name(), change);
+            session.topics().requireMayAlter(topic.name(), change);
             return CompletableFuture.completedFuture(topics.validateChange(topic.name(), partitions, change));
         }
-        return session.alterTopicForKafka(topic.name(), partitions, change);
+        return session.topics().alterForKafka(topic.name(), partitions, change);
     }
 
     CompletableFuture<DeleteTopicsResponseData> delete(Call call, DeleteTopicsRequestData request) {
@@ -231,7 +231,8 @@ final class TopicChanges {
                         wanted,
                         topic -> topic,
                         topic -> call.session()
-                                .deleteTopic(nameOf(topic))
+                                .topics()
+                                .delete(nameOf(topic))
                                 .thenApply(deleted -> new DeletableTopicResult()
                                         .setName(deleted.name())
                                         .setTopicId(TopicIds.of(deleted))),

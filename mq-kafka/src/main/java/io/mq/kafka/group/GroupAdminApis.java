@@ -157,7 +157,7 @@ final class GroupAdminApis {
                 && requests.broker().knowsGroup(group)
                 && !groups.members().hasMembers(group);
         if (groups.isLogGroup(group) && (isForgotten || groups.hasOwnMembers(group))) {
-            return describeOwn(call.session().describeGroup(group));
+            return describeOwn(call.session().groups().describe(group));
         }
         if (groups.members().hasMembers(group) && !seesAllTopics(call, group)) {
             // Subscriptions and assignments name topics.

@@ -122,7 +122,7 @@ public final class MetadataApis {
                 return sendElsewhere(call);
             }
             CompletableFuture<List<Found>> found = isAll
-                    ? CompletableFuture.completedFuture(call.session().topics().stream()
+                    ? CompletableFuture.completedFuture(call.session().topics().list().stream()
                             .map(TopicDescription::topic)
                             .map(Found::of)
                             .toList())
@@ -183,14 +183,15 @@ public final class MetadataApis {
                 throw e;
             }
             return call.session()
-                    .createTopic(name, defaultPartitions, TopicConfig.DEFAULTS)
+                    .topics()
+                    .create(name, defaultPartitions, TopicConfig.DEFAULTS)
                     .thenApply(Created::topic)
                     .thenApply(Found::of);
         }
     }
 
     private static Found describe(Call call, String name) {
-        return Found.of(call.session().describeTopic(name).topic());
+        return Found.of(call.session().topics().describe(name).topic());
     }
 
     /** Clients ask again after LEADER_NOT_AVAILABLE, whereas some give up on a topic that is reported as unknown. */

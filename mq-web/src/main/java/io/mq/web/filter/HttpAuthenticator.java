@@ -240,7 +240,7 @@ public class HttpAuthenticator {
      * node, so the full report requires permission to describe the cluster.
      */
     static boolean seesOnlyStatus(HttpServletRequest request) {
-        return isServersHealth(request) && !of(request).seesCluster();
+        return isServersHealth(request) && !of(request).cluster().isVisible();
     }
 
     private Session signIn(HttpServletRequest request) {

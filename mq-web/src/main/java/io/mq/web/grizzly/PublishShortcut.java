@@ -59,7 +59,7 @@ public final class PublishShortcut implements Shortcut {
                     anonymous.admit(head);
                     return authenticator.sessionOf(head, workers);
                 })
-                .thenCompose(session -> session.publish(plain.get().toRequest(bytes)))
+                .thenCompose(session -> session.publisher().publish(plain.get().toRequest(bytes)))
                 .exceptionallyCompose(authenticator.refusals()::fail)
                 .handle(PublishShortcut::reply));
     }

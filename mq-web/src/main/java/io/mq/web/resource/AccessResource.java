@@ -171,7 +171,7 @@ public class AccessResource {
     @Path("tokens")
     public CompletionStage<TokenList> tokens() {
         return barrier.read(() -> new TokenList(
-                session.access().tokens().stream().map(TokenDetails::of).toList()));
+                session.tokens().list().stream().map(TokenDetails::of).toList()));
     }
 
     @POST
@@ -179,8 +179,8 @@ public class AccessResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> createToken(CreateToken token) {
         return responder.of(
-                session.access()
-                        .createToken(
+                session.tokens()
+                        .create(
                                 Optional.ofNullable(token.owner()),
                                 token.label(),
                                 Optional.ofNullable(token.expiresIn()),
@@ -192,7 +192,7 @@ public class AccessResource {
     @DELETE
     @Path("tokens/{id}")
     public CompletionStage<Response> deleteToken(@PathParam("id") String id) {
-        return respondNoContent(session.access().deleteToken(id));
+        return respondNoContent(session.tokens().delete(id));
     }
 
     /** Returns the rule that allows or denies an operation to a user. */

@@ -51,7 +51,7 @@ public class ClusterResource {
                         .orElse(""),
                 Objects.toString(uri.getBaseUri().getRawAuthority(), ""));
         return responder.of(
-                session.describeCluster(),
+                session.cluster().describe(),
                 cluster -> Cluster.of(
                         cluster,
                         node -> node.isPresent() && node.addresses().grpc().isEmpty() ? reached : node.addresses()));
@@ -60,38 +60,38 @@ public class ClusterResource {
     @POST
     @Path("nodes/{nodeId}/drain")
     public CompletionStage<Cluster> drain(@PathParam("nodeId") String nodeId) {
-        return respond(session.drainNode(nodeId));
+        return respond(session.cluster().drainNode(nodeId));
     }
 
     @POST
     @Path("nodes/{nodeId}/resume")
     public CompletionStage<Cluster> resume(@PathParam("nodeId") String nodeId) {
-        return respond(session.resumeNode(nodeId));
+        return respond(session.cluster().resumeNode(nodeId));
     }
 
     @DELETE
     @Path("nodes/{nodeId}")
     public CompletionStage<Cluster> remove(@PathParam("nodeId") String nodeId) {
-        return respond(session.removeNode(nodeId));
+        return respond(session.cluster().removeNode(nodeId));
     }
 
     @PUT
     @Path("shards/{shard}/leader")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Cluster> transfer(@PathParam("shard") String shard, NewLeader leader) {
-        return respond(session.transferLeader(shard, leader.nodeId()));
+        return respond(session.cluster().transferLeader(shard, leader.nodeId()));
     }
 
     @POST
     @Path("upgrade")
     public CompletionStage<Cluster> finishUpgrade() {
-        return respond(session.finishUpgrade());
+        return respond(session.cluster().finishUpgrade());
     }
 
     @POST
     @Path("resume-retention")
     public CompletionStage<Cluster> resumeRetention() {
-        return respond(session.resumeRetention());
+        return respond(session.cluster().resumeRetention());
     }
 
     private CompletionStage<Cluster> respond(CompletableFuture<ClusterDescription> cluster) {

@@ -54,8 +54,8 @@ public class FetchResource {
                 .longPoll(
                         wait,
                         () -> responder.<Fetched>load(memory -> offset == null
-                                ? session.fetchOldest(topic, partition, max, maxBytes, wait, memory)
-                                : session.fetch(topic, partition, offset, max, maxBytes, wait, memory)))
+                                ? session.reader().fetchOldest(topic, partition, max, maxBytes, wait, memory)
+                                : session.reader().fetch(topic, partition, offset, max, maxBytes, wait, memory)))
                 .thenCompose(fetched -> send(fetched, encoding));
     }
 
@@ -87,7 +87,7 @@ public class FetchResource {
             @PathParam("partition") Integer partition,
             @PathParam("offset") Long offset) {
         return responder
-                .load(memory -> session.fetch(topic, partition, offset, 1, 1, Duration.ZERO, memory))
+                .load(memory -> session.reader().fetch(topic, partition, offset, 1, 1, Duration.ZERO, memory))
                 .thenCompose(fetched -> sendRaw(fetched, offset));
     }
 

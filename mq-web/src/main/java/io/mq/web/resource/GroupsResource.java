@@ -101,11 +101,13 @@ public class GroupsResource {
     public CompletionStage<GroupDetails> describe(@PathParam("group") String group) {
         return barrier.readAsync(() -> {
             // The first description refuses a hidden or unknown group. The sample then updates a filtered group's lag.
-            GroupDescription before = session.describeGroup(group);
+            GroupDescription before = session.groups().describe(group);
             return responder.of(
                     session.watch().sample(),
                     sample -> GroupDetails.of(
-                            before.settings().filter().isEmpty() ? before : session.describeGroup(group),
+                            before.settings().filter().isEmpty()
+                                    ? before
+                                    : session.groups().describe(group),
                             sample.findGroup(group),
                             session.watch()::isCompacted));
         });
@@ -169,7 +171,7 @@ public class GroupsResource {
     @Path("{group}/offsets")
     public CompletionStage<GroupOffsets> offsets(
             @PathParam("group") String group, @QueryParam("topic") @Required String topic) {
-        return barrier.read(() -> GroupOffsets.of(session.offsets(group, topic)));
+        return barrier.read(() -> GroupOffsets.of(session.groups().offsets(group, topic)));
     }
 
     @PUT
@@ -177,12 +179,13 @@ public class GroupsResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<CommittedOffset> commit(@PathParam("group") String group, CommitOffset commit) {
         return responder.of(
-                session.commit(
-                        group,
-                        commit.topic(),
-                        commit.partition() == null ? 0 : commit.partition(),
-                        commit.offset(),
-                        commit.metadata() == null ? "" : commit.metadata()),
+                session.groups()
+                        .commit(
+                                group,
+                                commit.topic(),
+                                commit.partition() == null ? 0 : commit.partition(),
+                                commit.offset(),
+                                commit.metadata() == null ? "" : commit.metadata()),
                 committed -> new CommittedOffset(committed.offset()));
     }
 

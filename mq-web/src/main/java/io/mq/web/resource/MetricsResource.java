@@ -69,7 +69,7 @@ public class MetricsResource {
     @GET
     @ExtraParameters("")
     public CompletionStage<Response> all(@Context Request request) {
-        session.requireClusterVisible();
+        session.cluster().requireVisible();
         Variant preferred = request.selectVariant(SUPPORTED_FORMATS);
         ExpositionFormatWriter writer =
                 preferred != null && preferred.getMediaType().equals(OPEN_METRICS)
@@ -94,8 +94,8 @@ public class MetricsResource {
     @Path("topic/{name}")
     @Produces(MediaType.APPLICATION_JSON)
     public TopicMetrics topic(@PathParam("name") String name) {
-        TopicDescription description = session.describeTopic(name);
-        TopicCounters metrics = session.topicCounters(description.topic());
+        TopicDescription description = session.topics().describe(name);
+        TopicCounters metrics = session.topics().counters(description.topic());
         return new TopicMetrics(
                 name,
                 description.messages(),

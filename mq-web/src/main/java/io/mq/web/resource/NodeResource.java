@@ -62,7 +62,7 @@ public class NodeResource {
     @GET
     @Path("node")
     public Node node() {
-        session.requireClusterVisible();
+        session.cluster().requireVisible();
         BrokerStatus status = broker.status();
         RecoverySummary recovery = status.recovery();
         return new Node(
@@ -126,7 +126,7 @@ public class NodeResource {
         BrokerHealth health = broker.status().health();
         return Response.status(health.isReady() ? Response.Status.OK : Response.Status.SERVICE_UNAVAILABLE)
                 .entity(
-                        session.seesCluster()
+                        session.cluster().isVisible()
                                 ? show(health)
                                 : new Health(health.isLive(), health.isReady(), List.of(), null))
                 .build();

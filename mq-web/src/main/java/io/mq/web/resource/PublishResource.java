@@ -108,13 +108,14 @@ public class PublishResource {
         Consumer<BulkPublish> source =
                 messages -> JsonLines.forEach(body, type, chosen, line -> lines.add(line, messages));
         return responder.of(
-                session.publishAll(
-                        topic,
-                        source,
-                        Optional.ofNullable(durability),
-                        MessageJson.due(delay, deliverAt),
-                        deduplicationId(headers),
-                        responder.exchange().executor()),
+                session.publisher()
+                        .publishAll(
+                                topic,
+                                source,
+                                Optional.ofNullable(durability),
+                                MessageJson.due(delay, deliverAt),
+                                deduplicationId(headers),
+                                responder.exchange().executor()),
                 stored -> Response.status(Response.Status.CREATED)
                         .entity(BatchAcknowledged.of(stored, lines))
                         .build());
@@ -136,7 +137,7 @@ public class PublishResource {
 
     private CompletionStage<Response> publish(PublishRequest request) {
         return responder.of(
-                session.publish(request),
+                session.publisher().publish(request),
                 published -> Response.status(Response.Status.CREATED)
                         .entity(Acknowledged.of(published))
                         .build());

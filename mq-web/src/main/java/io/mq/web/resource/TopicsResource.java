@@ -81,13 +81,15 @@ public class TopicsResource {
         String name = request.name();
         int partitions = request.partitions() == null ? 0 : request.partitions();
         String topics = OriginAttribute.get(http).external(uri.getAbsolutePath());
-        return responder.of(session.createTopic(name, partitions, TopicSettings.read(request.config())), created -> {
-            Response.ResponseBuilder response = created.isNew()
-                    ? Response.created(UriBuilder.fromUri(topics).path(name).build())
-                    : Response.ok();
-            return response.entity(TopicDetails.of(session.describeTopic(created.topic())))
-                    .build();
-        });
+        return responder.of(
+                session.topics().create(name, partitions, TopicSettings.read(request.config())), created -> {
+                    Response.ResponseBuilder response = created.isNew()
+                            ? Response.created(
+                                    UriBuilder.fromUri(topics).path(name).build())
+                            : Response.ok();
+                    return response.entity(TopicDetails.of(session.topics().describe(created.topic())))
+                            .build();
+                });
     }
 
     @GET
@@ -101,7 +103,7 @@ public class TopicsResource {
     }
 
     private TopicList page(ListParameters parameters, Sample sample) {
-        List<Gauges.TopicReading> topics = session.topics().stream()
+        List<Gauges.TopicReading> topics = session.topics().list().stream()
                 .filter(each -> parameters.matches(each.topic().name()))
                 .map(TopicDescription::reading)
                 .toList();
@@ -114,13 +116,13 @@ public class TopicsResource {
     @Path("{topic}")
     public CompletionStage<TopicDetails> describe(@PathParam("topic") String topic) {
         return barrier.readAsync(() -> {
-            TopicDescription description = session.describeTopic(topic);
+            TopicDescription description = session.topics().describe(topic);
             return responder.of(
                     session.watch().sample(),
                     sample -> TopicDetails.of(
                             description,
                             Optional.of(sample.rateOf(description.topic())),
-                            session.absentGroups(description.topic()),
+                            session.topics().absentGroups(description.topic()),
                             Optional.empty()));
         });
     }
@@ -138,7 +140,7 @@ public class TopicsResource {
                                 TopicSettings.read(request.config()),
                                 PlanJson.confirmation(request.dryRun(), request.plan())),
                 altered -> TopicDetails.of(
-                        session.describeTopic(altered.result()), Optional.empty(), List.of(), altered.plan()));
+                        session.topics().describe(altered.result()), Optional.empty(), List.of(), altered.plan()));
     }
 
     @DELETE

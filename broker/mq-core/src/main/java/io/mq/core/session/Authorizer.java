@@ -180,6 +180,30 @@ public final class Authorizer {
         return identity == null || known().permissions.allow(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
     }
 
+    void requireOperator() {
+        require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+    }
+
+    boolean isAdministrator() {
+        return allows(Operation.ADMINISTER, Kind.CLUSTER, Resource.CLUSTER.name());
+    }
+
+    void requireAdministrator() {
+        require(Operation.ADMINISTER, Kind.CLUSTER, Resource.CLUSTER.name());
+    }
+
+    /**
+     * Requires the caller to be an administrator or the given user. In the second case, the caller must not have signed
+     * in with a token. Otherwise the holder of a short-lived token could create a token that never expires.
+     * A user who is locked out may not manage their credentials either.
+     */
+    void requireAdministratorOr(String user) {
+        Caller caller = caller();
+        if (!caller.isKnown() || !caller.name().equals(user) || identity() instanceof Identity.Token || isLockedOut()) {
+            requireAdministrator();
+        }
+    }
+
     /** Ownership takes the place of an allow rule. Deny rules and the token's limits still apply. */
     boolean allowsOwner(Operation operation, Kind kind, String name) {
         return identity == null || !known().permissions.exclude(operation, kind, name);

@@ -24,7 +24,7 @@ public final class ClientsSession {
 
     /** Lists all connections, without the flows whose topic or group is hidden from the caller. */
     public CompletableFuture<ClientListing> list() {
-        session.requireClusterVisible();
+        session.cluster().requireVisible();
         return clients.list()
                 .thenApply(all -> new ClientListing(
                         all.clients().stream()

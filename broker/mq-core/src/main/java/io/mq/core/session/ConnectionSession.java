@@ -137,7 +137,7 @@ public final class ConnectionSession {
             authorizer.require(Operation.CREATE, Kind.TOPIC, name);
             return Claim.isTemporaryName(name)
                     ? createdTopics.create(authorizer, name, 1, config)
-                    : session.createTopic(name, 1, config);
+                    : session.topics().create(name, 1, config);
         }
 
         /** The permission to create a queue's topic includes a new group of the same name, unless a rule denies it. */
@@ -179,7 +179,7 @@ public final class ConnectionSession {
 
         @Override
         public <T> CompletableFuture<T> deleteGroup(String group, Supplier<CompletableFuture<T>> deletion) {
-            return session.deleteGroup(group, deletion);
+            return session.groups().delete(group, deletion);
         }
     }
 }

@@ -74,7 +74,7 @@ public final class KafkaGroupSession {
 
     /** Returns a topic in which the caller may commit the group's offsets. */
     public Topic committedTopic(String group, String name) {
-        session.requireCommitter(group, name);
+        session.groups().requireCommitter(group, name);
         return groups.requireTopic(name);
     }
 
@@ -116,6 +116,6 @@ public final class KafkaGroupSession {
 
     /** Runs the deletion of a group if the caller may delete it, and records it in the audit log. */
     public <T> CompletableFuture<T> delete(String group, Supplier<CompletableFuture<T>> deletion) {
-        return session.deleteGroup(group, deletion);
+        return session.groups().delete(group, deletion);
     }
 }

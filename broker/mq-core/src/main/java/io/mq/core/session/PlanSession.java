@@ -92,11 +92,11 @@ public final class PlanSession {
                 () -> broker.caughtUp()
                         .thenCompose(done ->
                                 planDeletion("delete", List.of(broker.topics().describe(name)), List.of())),
-                planned -> session.deleteTopic(name));
+                planned -> session.topics().delete(name));
     }
 
     public CompletableFuture<Planned<Shredded>> shredTopic(String name, Confirmation confirmation) {
-        session.requireMayShred(name);
+        session.topics().requireMayShred(name);
         Effect rotation = new Effect(
                 Effect.Kind.SETTING,
                 1,
@@ -107,7 +107,7 @@ public final class PlanSession {
                         .preview(name)
                         .thenCompose(preview -> planDeletion("shred", describeShredded(name), List.of(rotation))
                                 .thenApply(deletion -> new Planned<>(preview, deletion.plan()))),
-                planned -> session.shredTopic(name));
+                planned -> session.topics().shred(name));
     }
 
     private List<TopicDescription> describeShredded(String name) {
@@ -129,7 +129,7 @@ public final class PlanSession {
     /** The result of a dry run is the unchanged topic. */
     public CompletableFuture<Planned<Topic>> alterTopic(
             String name, int partitions, TopicConfig change, Confirmation confirmation) {
-        session.requireMayAlter(name, change);
+        session.topics().requireMayAlter(name, change);
         return run(
                 confirmation,
                 () -> broker.caughtUp().thenCompose(done -> {
@@ -137,13 +137,13 @@ public final class PlanSession {
                     Stream<?> subject = Stream.of("alter", topic.id(), partitions, change);
                     // This check can take seconds, and the change itself repeats it.
                     CompletableFuture<Void> isSafe = confirmation.isDryRun()
-                            ? session.requireKeysSafe(name, partitions, change)
+                            ? session.topics().requireKeysSafe(name, partitions, change)
                             : CompletableFuture.completedFuture(null);
                     return isSafe.thenCompose(
                                     safe -> planner.ofChange(broker.topics().describe(topic), change))
                             .thenApply(effects -> Planned.of(topic, Plan.of(subject, effects, "")));
                 }),
-                planned -> session.alterTopic(name, partitions, change));
+                planned -> session.topics().alter(name, partitions, change));
     }
 
     /**
@@ -178,9 +178,10 @@ public final class PlanSession {
                 });
         return run(
                 confirmation,
-                () -> session.whenGroupDeletable(group, effects)
+                () -> session.groups()
+                        .whenDeletable(group, effects)
                         .thenApply(found -> Planned.of(true, Plan.of(Stream.of("delete group", group), found, ""))),
-                planned -> session.deleteGroup(group));
+                planned -> session.groups().delete(group));
     }
 
     /**
@@ -211,7 +212,7 @@ public final class PlanSession {
         return broker.caughtUp()
                 .thenCompose(done -> seek(
                         group,
-                        session.visiblePartOf(group).topics().stream()
+                        session.groups().visiblePartOf(group).topics().stream()
                                 .map(topic ->
                                         new SeekRequest(group, topic, OptionalInt.empty(), to, false, skipsUnsettled))
                                 .toList(),
@@ -242,7 +243,8 @@ public final class PlanSession {
         List<TopicSeekResult> results = new ArrayList<>();
         CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
         for (SeekRequest request : requests) {
-            done = done.thenCompose(before -> session.seekTopic(request)).thenAccept(results::add);
+            done = done.thenCompose(before -> session.groups().seekTopic(request))
+                    .thenAccept(results::add);
         }
         return done.thenApply(all -> results);
     }
@@ -349,16 +351,18 @@ public final class PlanSession {
             String prefix, Duration idle, boolean isForced, Confirmation confirmation) {
         return run(
                 confirmation,
-                () -> session.pruneGroups(prefix, idle, isForced, true).thenCompose(this::planPruning),
+                () -> session.groups().prune(prefix, idle, isForced, true).thenCompose(this::planPruning),
                 planned -> {
                     Optional<Set<String>> names = planned.map(
                             groups -> groups.stream().map(IdleGroup::group).collect(Collectors.toSet()));
-                    return session.pruneGroups(
-                            prefix,
-                            group -> names.map(some -> some.contains(group)).orElse(true),
-                            idle,
-                            isForced,
-                            false);
+                    return session.groups()
+                            .prune(
+                                    prefix,
+                                    group -> names.map(some -> some.contains(group))
+                                            .orElse(true),
+                                    idle,
+                                    isForced,
+                                    false);
                 });
     }
 
@@ -378,7 +382,7 @@ public final class PlanSession {
     public CompletableFuture<Planned<List<LogGap>>> acceptGaps(String topic, Confirmation confirmation) {
         return run(
                 confirmation,
-                () -> session.acceptGaps(topic, true).thenApply(gaps -> {
+                () -> session.topics().acceptGaps(topic, true).thenApply(gaps -> {
                     Effect effect = Effect.of(
                             Effect.Kind.MESSAGES,
                             gaps.stream()
@@ -390,6 +394,6 @@ public final class PlanSession {
                             Stream.of("accept gaps"), gaps.stream().map(LogGap::acceptanceRow));
                     return Planned.of(gaps, Plan.of(subject, List.of(effect), ""));
                 }),
-                planned -> session.acceptGaps(topic, false));
+                planned -> session.topics().acceptGaps(topic, false));
     }
 }

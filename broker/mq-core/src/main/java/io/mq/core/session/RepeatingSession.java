@@ -88,7 +88,7 @@ public final class RepeatingSession {
                 "run",
                 topic,
                 name,
-                () -> schedules.manualRun(topic, name).thenCompose(session::publish),
+                () -> schedules.manualRun(topic, name).thenCompose(session.publisher()::publish),
                 (before, published) ->
                         Detail.of("message", published.partition().partition() + ":" + published.offset()));
     }

@@ -5,6 +5,7 @@ import io.mq.core.access.Caller;
 import io.mq.core.access.QuotaLimit;
 import io.mq.core.access.SignIn;
 import io.mq.core.access.User;
+import io.mq.core.broker.AccessEntries;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.RefusalCheck;
 import io.mq.core.broker.client.ClientRegistry;
@@ -421,7 +422,13 @@ public final class Sessions {
 
     AccessAdministration administration(Authorizer authorizer, AuditTrail trail) {
         return new AccessAdministration(
-                authorizer, trail, broker.accessEntries(), passwords, externalUsers, scram, tokenLimit, clock, random);
+                authorizer, trail, broker.accessEntries(), passwords, externalUsers, scram, clock);
+    }
+
+    TokenAdministration tokens(Authorizer authorizer, AuditTrail trail) {
+        AccessEntries entries = broker.accessEntries();
+        return new TokenAdministration(
+                authorizer, new AccessChanges(authorizer, trail, entries), entries, tokenLimit, clock, random);
     }
 
     private static void end(Consumer<BrokerException> call, BrokerException reason) {

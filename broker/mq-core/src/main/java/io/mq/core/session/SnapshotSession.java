@@ -1,7 +1,5 @@
 package io.mq.core.session;
 
-import io.mq.core.access.Operation;
-import io.mq.core.access.Resource;
 import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.SnapshotJob;
 import io.mq.core.backup.SnapshotRepository.Listing;
@@ -45,23 +43,23 @@ public final class SnapshotSession {
     }
 
     public SnapshotJob job(String id) {
-        requireAdministrator();
+        session.authorizer().requireAdministrator();
         return snapshots.job(id);
     }
 
     public CompletableFuture<Listing> list() {
-        requireAdministrator();
+        session.authorizer().requireAdministrator();
         return snapshots.list();
     }
 
     public SnapshotStatus status() {
-        requireAdministrator();
+        session.authorizer().requireAdministrator();
         return snapshots.status();
     }
 
     /** The audit log records whether the job was accepted, not how it ended. */
     private SnapshotJob start(String action, String object, Detail request, Supplier<SnapshotJob> submit) {
-        requireAdministrator();
+        session.authorizer().requireAdministrator();
         return session.audited(
                         action,
                         object,
@@ -69,9 +67,5 @@ public final class SnapshotSession {
                         () -> CompletableFuture.completedFuture(submit.get()),
                         job -> request.and("job", job.id()))
                 .join();
-    }
-
-    private void requireAdministrator() {
-        session.authorizer().require(Operation.ADMINISTER, Resource.Kind.CLUSTER, Resource.CLUSTER.name());
     }
 }

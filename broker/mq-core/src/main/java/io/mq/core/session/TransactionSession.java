@@ -1,7 +1,6 @@
 package io.mq.core.session;
 
 import io.mq.core.access.Operation;
-import io.mq.core.access.Resource;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.transaction.PreparedTransactions;
 import io.mq.core.broker.transaction.RequestId;
@@ -52,7 +51,7 @@ public final class TransactionSession {
             authorizer.require(Operation.CONSUME, Kind.TOPIC, acks.topic());
             authorizer.require(Operation.CONSUME, Kind.GROUP, acks.group());
         }
-        request.offsets().forEach(offset -> session.requireCommitter(offset.group(), offset.topic()));
+        request.offsets().forEach(offset -> session.groups().requireCommitter(offset.group(), offset.topic()));
         authorizer.requireActingAsOwner("run", "transactions");
         if (!request.publishes().isEmpty()) {
             session.requirePublishQuota();
@@ -180,7 +179,7 @@ public final class TransactionSession {
     }
 
     private void requireOperator() {
-        authorizer.require(Operation.ALTER, Kind.CLUSTER, Resource.CLUSTER.name());
+        authorizer.requireOperator();
     }
 
     private static Detail describe(TransactionScope scope) {

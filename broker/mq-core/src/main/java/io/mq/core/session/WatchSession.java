@@ -37,20 +37,22 @@ public final class WatchSession {
                 .thenApply(sample -> sample.restrictedTo(
                         topic -> authorizer.sees(Kind.TOPIC, topic),
                         group -> authorizer.sees(Kind.GROUP, group),
-                        session.seesCluster()));
+                        session.cluster().isVisible()));
     }
 
     /** Returns the combined traffic history of all topics that are visible to the caller. */
     public Timeline.Series history() {
         return broker.sampler()
                 .timeline()
-                .ofTopics(session.topics().stream().map(TopicDescription::topic).toList());
+                .ofTopics(session.topics().list().stream()
+                        .map(TopicDescription::topic)
+                        .toList());
     }
 
     public Timeline.Series historyOfTopic(String name) {
         return broker.sampler()
                 .timeline()
-                .ofTopics(List.of(session.describeTopic(name).topic()));
+                .ofTopics(List.of(session.topics().describe(name).topic()));
     }
 
     /** Returns whether the topic exists, is visible to the caller and is compacted. */
@@ -63,7 +65,9 @@ public final class WatchSession {
     }
 
     public Timeline.Series historyOfGroup(String name) {
-        return broker.sampler().timeline().ofGroup(session.describeGroup(name).group());
+        return broker.sampler()
+                .timeline()
+                .ofGroup(session.groups().describe(name).group());
     }
 
     public CompletableFuture<Findings> search(Query query, Window window, Direction direction) {

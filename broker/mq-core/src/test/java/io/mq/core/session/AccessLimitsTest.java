@@ -33,8 +33,8 @@ class AccessLimitsTest extends SessionFixture {
 
     private static void createToken(Session session, String label, Duration lifetime, int limits) {
         List<Permission> only = Collections.nCopies(limits, Permission.parse("all topic:a"));
-        session.access()
-                .createToken(Optional.of("kim"), label, Optional.of(lifetime), only)
+        session.tokens()
+                .create(Optional.of("kim"), label, Optional.of(lifetime), only)
                 .join();
     }
 
@@ -94,7 +94,7 @@ class AccessLimitsTest extends SessionFixture {
         admin.access().forgetUser("kim").join();
 
         assertThat(policy.heapBytes()).isEqualTo(before);
-        assertThat(user("kim").topics()).isEmpty();
+        assertThat(user("kim").topics().list()).isEmpty();
     }
 
     @Test
@@ -109,7 +109,7 @@ class AccessLimitsTest extends SessionFixture {
         createToken(kim, "third", Duration.ofDays(1), 1_200);
         createToken(admin, "granted", Duration.ofDays(1), 1_200);
 
-        assertThat(kim.access().tokens())
+        assertThat(kim.tokens().list())
                 .extracting(AccessToken::label)
                 .containsExactlyInAnyOrder("test", "second", "third", "granted");
     }

@@ -17,12 +17,12 @@ class AddedPartitionOffsetsTest extends SessionFixture {
 
     @Test
     void logGroupGetsAnOffsetOnlyInTheAddedPartitions() {
-        admin.createTopic("grown", 2, TopicConfig.DEFAULTS).join();
+        admin.topics().create("grown", 2, TopicConfig.DEFAULTS).join();
         fixture.publish("grown", 0, "m");
-        admin.commit("reader", "grown", 0, 1, "").join();
-        admin.commit("other", "news", 0, 0, "").join();
+        admin.groups().commit("reader", "grown", 0, 1, "").join();
+        admin.groups().commit("other", "news", 0, 0, "").join();
 
-        admin.alterTopic("grown", 4, TopicConfig.DEFAULTS).join();
+        admin.topics().alter("grown", 4, TopicConfig.DEFAULTS).join();
 
         assertThat(offsets("reader")).containsExactlyInAnyOrder("0@1", "2@0", "3@0");
         assertThat(offsets("other")).containsExactly("0@0");

@@ -128,11 +128,11 @@ class AuditDetailsTest extends SessionFixture {
         checkOnce(
                 ApiOperation.CREATE_TOPIC,
                 "create partitions: 1; retention: 7d",
-                () -> admin.createTopic("t", 0, retention(7)));
+                () -> admin.topics().create("t", 0, retention(7)));
         checkOnce(
                 ApiOperation.ALTER_TOPIC,
                 "alter partitions: 1 → 2; retention: 7d → 1d",
-                () -> admin.alterTopic("t", 2, retention(1)));
+                () -> admin.topics().alter("t", 2, retention(1)));
         TopicConfig kafka = TopicConfig.DEFAULTS
                 .withReset(TopicSetting.RETENTION)
                 .with(
@@ -141,7 +141,7 @@ class AuditDetailsTest extends SessionFixture {
         checkOnce(
                 ApiOperation.ALTER_TOPIC,
                 "alter kafkaConfig.flush.ms: none → 5; retention: 1d → none",
-                () -> admin.alterTopicForKafka("t", 0, kafka));
+                () -> admin.topics().alterForKafka("t", 0, kafka));
         List.of(1, 2, 3).forEach(each -> fixture.publish("t", 0, SECRET));
         checkOnce(
                 ApiOperation.PURGE_TOPIC,
@@ -151,13 +151,19 @@ class AuditDetailsTest extends SessionFixture {
                 ApiOperation.PURGE_TOPIC,
                 "purge messages: 2; before offsets: t-0 3; *",
                 () -> trim(StartPosition.LATEST));
-        check(ApiOperation.ACCEPT_GAPS, "accept-gaps failed error: invalid topic", () -> admin.acceptGaps("t", false));
-        check(ApiOperation.SHRED_TOPIC, "shred failed partitions: 2; *error: *", () -> admin.shredTopic("t"));
+        check(
+                ApiOperation.ACCEPT_GAPS,
+                "accept-gaps failed error: invalid topic",
+                () -> admin.topics().acceptGaps("t", false));
+        check(
+                ApiOperation.SHRED_TOPIC,
+                "shred failed partitions: 2; *error: *",
+                () -> admin.topics().shred("t"));
         fixture.publish("t", 0, SECRET);
         check(
                 ApiOperation.DELETE_TOPIC,
                 "delete partitions: 2; kafkaConfig.flush.ms: 5; messages: 1",
-                () -> admin.deleteTopic("t"));
+                () -> admin.topics().delete("t"));
     }
 
     private CompletableFuture<?> alter(String group, GroupChange change, String... topics) {
@@ -185,7 +191,8 @@ class AuditDetailsTest extends SessionFixture {
         check(
                 ApiOperation.SEEK,
                 "seek topic: payroll; to: latest; offsets: payroll-0 0 → 1; skipped: 1",
-                () -> admin.seek(new SeekRequest("g", "payroll", OptionalInt.empty(), StartPosition.LATEST, false)));
+                () -> admin.groups()
+                        .seek(new SeekRequest("g", "payroll", OptionalInt.empty(), StartPosition.LATEST, false)));
         fixture.publish("payroll", SECRET);
         checkOnce(
                 ApiOperation.PURGE_GROUP,
@@ -202,13 +209,13 @@ class AuditDetailsTest extends SessionFixture {
         check(
                 ApiOperation.DELETE_GROUP,
                 "delete ackMode: queue; filter: a IS NULL; maxAttempts: -1; topics: payroll; lag: 1",
-                () -> admin.deleteGroup("g"));
-        admin.commit("old", "payroll", 0, 4, "").join();
+                () -> admin.groups().delete("g"));
+        admin.groups().commit("old", "payroll", 0, 4, "").join();
         fixture.passTime(Duration.ofDays(2));
         checkOnce(
                 ApiOperation.PRUNE_GROUPS,
                 "prune idle for: 0s; forced; deleted: old",
-                () -> admin.pruneGroups("old", Duration.ZERO, true, false));
+                () -> admin.groups().prune("old", Duration.ZERO, true, false));
     }
 
     private void failNext(Settlement.Action action) {
@@ -302,7 +309,8 @@ class AuditDetailsTest extends SessionFixture {
                 "delete-schedule every: 2h; missed: one; owner: admin",
                 () -> schedules.delete("payroll", "s"));
 
-        admin.publishBatch(
+        admin.publisher()
+                .publishBatch(
                         "payroll",
                         OptionalInt.of(0),
                         RecordBatch.of(List.of(Records.record(SECRET))),
@@ -381,10 +389,22 @@ class AuditDetailsTest extends SessionFixture {
 
     /** A single node without an object store refuses most of these, so their events show the attempt. */
     private void checkNode() throws IOException {
-        check(ApiOperation.DRAIN_NODE, "drain failed draining: true; error: *", () -> admin.drainNode("n"));
-        check(ApiOperation.RESUME_NODE, "resume failed draining: false; error: *", () -> admin.resumeNode("n"));
-        check(ApiOperation.REMOVE_NODE, "remove failed error: *", () -> admin.removeNode("n"));
-        check(ApiOperation.TRANSFER_LEADER, "transfer failed error: *", () -> admin.transferLeader("0", "n"));
+        check(
+                ApiOperation.DRAIN_NODE,
+                "drain failed draining: true; error: *",
+                () -> admin.cluster().drainNode("n"));
+        check(
+                ApiOperation.RESUME_NODE,
+                "resume failed draining: false; error: *",
+                () -> admin.cluster().resumeNode("n"));
+        check(
+                ApiOperation.REMOVE_NODE,
+                "remove failed error: *",
+                () -> admin.cluster().removeNode("n"));
+        check(
+                ApiOperation.TRANSFER_LEADER,
+                "transfer failed error: *",
+                () -> admin.cluster().transferLeader("0", "n"));
         SnapshotSession snapshots = admin.snapshots();
         check(
                 ApiOperation.CREATE_SNAPSHOT,
@@ -398,7 +418,7 @@ class AuditDetailsTest extends SessionFixture {
                 ApiOperation.PRUNE_SNAPSHOTS,
                 "prune failed keep: 2; *",
                 () -> CompletableFuture.completedFuture(snapshots.prune(OptionalInt.of(2))));
-        assertThat(eventsOf(admin::resumeRetention)).isEmpty();
+        assertThat(eventsOf(admin.cluster()::resumeRetention)).isEmpty();
         covered.add(ApiOperation.RESUME_RETENTION);
 
         fixture.restartAtLevel(FeatureLevels.RELEASE_0_6);
@@ -406,7 +426,7 @@ class AuditDetailsTest extends SessionFixture {
         checkOnce(
                 ApiOperation.FINISH_UPGRADE,
                 "upgrade feature level: 10 → " + FeatureLevels.NEWEST,
-                admin::finishUpgrade);
+                admin.cluster()::finishUpgrade);
     }
 
     private void checkAccess() {

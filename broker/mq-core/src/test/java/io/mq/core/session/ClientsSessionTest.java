@@ -68,8 +68,8 @@ class ClientsSessionTest extends SessionFixture {
     void generatedConsumerIdNamesUserProgramAndHost() {
         Session session = admin.of(connect());
 
-        assertThat(session.newConsumerId())
+        assertThat(session.reader().newConsumerId())
                 .matches("admin-billing-192.0.2.7-[0-9a-f]{12}")
-                .isNotEqualTo(session.newConsumerId());
+                .isNotEqualTo(session.reader().newConsumerId());
     }
 }

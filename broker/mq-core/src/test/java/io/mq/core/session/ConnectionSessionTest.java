@@ -77,7 +77,7 @@ class ConnectionSessionTest extends SessionFixture {
         ensureQueue(bob, "orders");
 
         ensureQueue(ann, "orders");
-        assertThat(admin.describeGroup("orders").settings().retries().maxAttempts())
+        assertThat(admin.groups().describe("orders").settings().retries().maxAttempts())
                 .isEqualTo(7);
         assertRefused(Reason.PERMISSION_DENIED, () -> ensureQueue(user("eve"), "orders"));
     }
@@ -89,7 +89,7 @@ class ConnectionSessionTest extends SessionFixture {
 
         ensureQueue(ann, "news");
         assertRefused(Reason.PERMISSION_DENIED, () -> ensureQueue(ann, "prices"));
-        assertThat(admin.groups()).isEmpty();
+        assertThat(admin.groups().names()).isEmpty();
     }
 
     @Test
@@ -99,7 +99,8 @@ class ConnectionSessionTest extends SessionFixture {
         allowTemporaries("ann");
         allowTemporaries("bob");
         Claim queue = temporaryQueue().join();
-        bob.publish(BrokerFixture.request(queue.name(), Records.record("reply")))
+        bob.publisher()
+                .publish(BrokerFixture.request(queue.name(), Records.record("reply")))
                 .join();
 
         assertRefused(
@@ -111,11 +112,14 @@ class ConnectionSessionTest extends SessionFixture {
         assertRefused(Reason.PERMISSION_DENIED, () -> receiveAs(bob, queue));
         assertRefused(
                 Reason.PERMISSION_DENIED,
-                () -> bob.fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO).join());
+                () -> bob.reader()
+                        .fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO)
+                        .join());
         bob.connections().release(CONNECTION, queue.id()).join();
         bob.connections().close(CONNECTION).join();
 
-        assertThat(admin.fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO)
+        assertThat(admin.reader()
+                        .fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO)
                         .join()
                         .messages())
                 .hasSize(1);
@@ -193,7 +197,7 @@ class ConnectionSessionTest extends SessionFixture {
         temporaryQueue().join();
 
         assertRefused(Reason.LIMIT_REACHED, () -> temporaryQueue().join());
-        assertThat(admin.topics()).hasSize(3);
+        assertThat(admin.topics().list()).hasSize(3);
         assertThat(fixture.broker().connections().all()).hasSize(2);
     }
 

@@ -17,8 +17,8 @@ import io.mq.core.config.TrustedProxies;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.session.AccessAdministration.NewToken;
 import io.mq.core.session.AccessAdministration.UserChange;
+import io.mq.core.session.TokenAdministration.NewToken;
 import io.mq.core.session.auth.CertificateUsers;
 import io.mq.core.session.auth.Credentials;
 import io.mq.core.session.auth.ExternalUsers;
@@ -119,11 +119,11 @@ class CredentialLifetimeTest extends SessionFixture {
         put(new User("kim", Optional.of(TestPasswords.hash("old")), Optional.of(VERIFIER), Set.of("consumer"), "")
                 .toEntry());
         put(new User("sam", Optional.empty(), Set.of(), "").toEntry());
-        AccessAdministration own = signIn(Kind.PASSWORD).access();
-        session = own.createToken(Optional.empty(), "console", Optional.of(Duration.ofHours(12)), List.of(), true)
+        TokenAdministration own = signIn(Kind.PASSWORD).tokens();
+        session = own.create(Optional.empty(), "console", Optional.of(Duration.ofHours(12)), List.of(), true)
                 .join();
         // The label does not make a token a session.
-        token = own.createToken(Optional.empty(), "console", Optional.of(Duration.ofDays(7)), List.of())
+        token = own.create(Optional.empty(), "console", Optional.of(Duration.ofDays(7)), List.of())
                 .join();
     }
 
@@ -149,7 +149,7 @@ class CredentialLifetimeTest extends SessionFixture {
     }
 
     private CompletableFuture<?> fetch(Kind kind, Duration wait) {
-        return signIn(kind).fetch("news", 0, 0, 1, 1 << 20, wait);
+        return signIn(kind).reader().fetch("news", 0, 0, 1, 1 << 20, wait);
     }
 
     private void openCalls(int level) throws IOException {
@@ -245,13 +245,13 @@ class CredentialLifetimeTest extends SessionFixture {
     void signingOutAndRevokingTheTokensOfAnExternalUserEndNothingElse() throws IOException {
         openCalls(FeatureLevels.RELEASE_0_7);
         NewToken own = signIn(Kind.JWT)
-                .access()
-                .createToken(Optional.empty(), "console", Optional.of(Duration.ofHours(1)), List.of(), true)
+                .tokens()
+                .create(Optional.empty(), "console", Optional.of(Duration.ofHours(1)), List.of(), true)
                 .join();
 
-        signIn(Kind.JWT).access().deleteToken(own.token().id()).join();
+        signIn(Kind.JWT).tokens().delete(own.token().id()).join();
         alter("sam", Optional.empty(), true);
-        signIn(Kind.SESSION).access().deleteToken(session.token().id()).join();
+        signIn(Kind.SESSION).tokens().delete(session.token().id()).join();
 
         assertEnded(Kind.SESSION);
     }
@@ -274,7 +274,7 @@ class CredentialLifetimeTest extends SessionFixture {
         assertThat(alter("kim", Optional.empty(), true)).isEmpty();
         assertEnded(Kind.TOKEN);
 
-        signIn(Kind.SESSION).access().deleteToken(session.token().id()).join();
+        signIn(Kind.SESSION).tokens().delete(session.token().id()).join();
         assertEnded(Kind.TOKEN, Kind.SESSION);
     }
 

@@ -16,7 +16,8 @@ class DeadLetterAccessTest extends SessionFixture {
 
     private static void publishDeadLetter(Session session, String topic) {
         Record record = new Record(Optional.empty(), ByteBuffer.allocate(1), List.of());
-        session.publish(new PublishRequest(topic, OptionalInt.empty(), record, true, Optional.empty()))
+        session.publisher()
+                .publish(new PublishRequest(topic, OptionalInt.empty(), record, true, Optional.empty()))
                 .join();
     }
 
@@ -26,12 +27,14 @@ class DeadLetterAccessTest extends SessionFixture {
         Session eve = user("eve", "consumer");
         deny("eve", "all topic:payroll");
 
-        assertThat(eve.topics()).extracting(each -> each.topic().name()).containsExactly("news");
-        assertRefused(Reason.PERMISSION_DENIED, () -> eve.fetch("payroll.dlq", 0, 0, 1, 1 << 20, Duration.ZERO));
+        assertThat(eve.topics().list()).extracting(each -> each.topic().name()).containsExactly("news");
+        assertRefused(
+                Reason.PERMISSION_DENIED, () -> eve.reader().fetch("payroll.dlq", 0, 0, 1, 1 << 20, Duration.ZERO));
         assertRefused(Reason.PERMISSION_DENIED, () -> receive(eve, "payroll.dlq", Duration.ZERO));
 
         allow("eve", "consume topic:payroll.dlq");
-        assertThat(eve.fetch("payroll.dlq", 0, 0, 1, 1 << 20, Duration.ZERO)
+        assertThat(eve.reader()
+                        .fetch("payroll.dlq", 0, 0, 1, 1 << 20, Duration.ZERO)
                         .join()
                         .messages())
                 .hasSize(1);

@@ -25,7 +25,7 @@ class DeclarationAccessTest extends SessionFixture {
     }
 
     private Created declare(String topic, int partitions) {
-        return shop.createTopic(topic, partitions, TopicConfig.DEFAULTS).join();
+        return shop.topics().create(topic, partitions, TopicConfig.DEFAULTS).join();
     }
 
     @Test
@@ -34,7 +34,7 @@ class DeclarationAccessTest extends SessionFixture {
         assertThat(declare("shop.orders", 0).topic().partitions()).isEqualTo(6);
         shop.connections().ensureDestination("shop.orders", true, true, 0).join();
 
-        assertThat(admin.groups()).containsExactly("shop.orders");
+        assertThat(admin.groups().names()).containsExactly("shop.orders");
         assertThat(auditEvents).isEmpty();
     }
 
@@ -46,8 +46,10 @@ class DeclarationAccessTest extends SessionFixture {
         assertRefused(Reason.TOPIC_EXISTS, () -> declare("shop.orders", 7));
         assertRefused(
                 Reason.TOPIC_EXISTS,
-                () -> shop.createTopic("shop.orders", 6, expiring).join());
-        assertThat(shop.topics()).extracting(each -> each.topic().config()).containsExactly(TopicConfig.DEFAULTS);
+                () -> shop.topics().create("shop.orders", 6, expiring).join());
+        assertThat(shop.topics().list())
+                .extracting(each -> each.topic().config())
+                .containsExactly(TopicConfig.DEFAULTS);
     }
 
     @Test

@@ -16,11 +16,11 @@ class EnablingCompactionTest extends SessionFixture {
         Session kim = user("kim");
         allow("kim", "alter topic:news");
 
-        assertThat(assertRefused(Reason.PERMISSION_DENIED, () -> kim.alterTopic("news", 0, compact)))
+        assertThat(assertRefused(Reason.PERMISSION_DENIED, () -> kim.topics().alter("news", 0, compact)))
                 .hasMessageContaining("enable compaction, which needs 'delete'");
-        admin.alterTopic("news", 0, compact).join();
+        admin.topics().alter("news", 0, compact).join();
 
-        assertThat(kim.alterTopic("news", 0, compact).join().config().isCompacted())
+        assertThat(kim.topics().alter("news", 0, compact).join().config().isCompacted())
                 .isTrue();
     }
 }

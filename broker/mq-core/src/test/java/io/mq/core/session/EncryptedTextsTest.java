@@ -61,7 +61,7 @@ class EncryptedTextsTest extends SessionFixture {
     }
 
     private PartitionId partitionOf(String topic) {
-        return admin.describeTopic(topic).topic().partition(0);
+        return admin.topics().describe(topic).topic().partition(0);
     }
 
     private void fail(Action action, String reason) {
@@ -81,7 +81,9 @@ class EncryptedTextsTest extends SessionFixture {
         fail(Action.ACK, "SECRET-ack");
 
         // This topic has no messages, and so no key yet.
-        admin.commit("log", "payroll", 0, 0, "kafka-offset=1;SECRET-commit").join();
+        admin.groups()
+                .commit("log", "payroll", 0, 0, "kafka-offset=1;SECRET-commit")
+                .join();
         var kafka = fixture.broker().groups().kafka();
         var beyondTheEnd = new SetOffsetsCommand.Offset(partitionOf("payroll"), 7, "SECRET-kafka");
         assertThat(kafka.setOffsets(kafka.elect(0).join(), "kafka", List.of(beyondTheEnd), true)
@@ -218,7 +220,8 @@ class EncryptedTextsTest extends SessionFixture {
                 .restartAtLevel(FeatureLevels.RELEASE_0_6);
         openSessions();
         storeTextsOfConsumers();
-        assertRefused(Reason.UPGRADE_UNFINISHED, () -> admin.shredTopic("news").join());
+        assertRefused(
+                Reason.UPGRADE_UNFINISHED, () -> admin.topics().shred("news").join());
         assertThat(storedSecrets()).contains("SECRET-nack", "SECRET-commit");
 
         fixture.set("mq.upgrade-delay", "0s");
@@ -241,7 +244,7 @@ class EncryptedTextsTest extends SessionFixture {
         deny("olga", "delete topic:news.dlq.dlq");
 
         assertRefused(
-                Reason.PERMISSION_DENIED, () -> operator.shredTopic("news").join());
+                Reason.PERMISSION_DENIED, () -> operator.topics().shred("news").join());
         assertThat(admin.plans()
                         .shredTopic("news", Confirmation.DRY_RUN)
                         .join()
@@ -250,9 +253,11 @@ class EncryptedTextsTest extends SessionFixture {
                         .effects())
                 .extracting(Effect::text)
                 .contains("Deletes topic 'news'.", "Deletes topic 'news.dlq'.", "Deletes topic 'news.dlq.dlq'.");
-        admin.shredTopic("news").join();
+        admin.topics().shred("news").join();
 
-        assertThat(admin.topics()).extracting(each -> each.topic().name()).containsExactly("news.dlq2", "payroll");
+        assertThat(admin.topics().list())
+                .extracting(each -> each.topic().name())
+                .containsExactly("news.dlq2", "payroll");
         assertThat(auditEvents)
                 .last()
                 .extracting(Audit.Event::detail)
@@ -264,17 +269,19 @@ class EncryptedTextsTest extends SessionFixture {
     void shredOfDeletedTopicTakesItsRemainingDeadLetters() throws IOException {
         restartWithKeys(KEY + ",spare " + OTHER_KEY);
         fixture.create("news.dlq", 1);
-        admin.deleteTopic("news").join();
+        admin.topics().delete("news").join();
 
         Plan plan = admin.plans()
                 .shredTopic("news", Confirmation.DRY_RUN)
                 .join()
                 .plan()
                 .orElseThrow();
-        admin.shredTopic("news").join();
+        admin.topics().shred("news").join();
 
         assertThat(plan.effects()).first().extracting(Effect::text).isEqualTo("Deletes topic 'news.dlq'.");
-        assertThat(admin.topics()).extracting(each -> each.topic().name()).containsExactly("payroll");
+        assertThat(admin.topics().list())
+                .extracting(each -> each.topic().name())
+                .containsExactly("payroll");
     }
 
     @Test

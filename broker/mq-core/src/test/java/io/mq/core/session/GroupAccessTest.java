@@ -44,7 +44,8 @@ class GroupAccessTest extends SessionFixture {
     }
 
     private static void seek(Session session, String topic) {
-        session.seek(new SeekRequest("w", topic, OptionalInt.empty(), StartPosition.EARLIEST, false))
+        session.groups()
+                .seek(new SeekRequest("w", topic, OptionalInt.empty(), StartPosition.EARLIEST, false))
                 .join();
     }
 
@@ -68,7 +69,7 @@ class GroupAccessTest extends SessionFixture {
     @Test
     void filterOnNewGroupNeedsConsumeOnSomeTopic() {
         assertRefused(Reason.PERMISSION_DENIED, () -> alter(operator, "w", "salary > 0", 3));
-        assertThat(admin.groups()).isEmpty();
+        assertThat(admin.groups().names()).isEmpty();
     }
 
     @Test
@@ -82,12 +83,14 @@ class GroupAccessTest extends SessionFixture {
         seek(admin, "news");
         assertRefused(Reason.PERMISSION_DENIED, () -> seek(admin, "payroll"));
         assertRefused(Reason.PERMISSION_DENIED, () -> receive(admin, "payroll", Duration.ZERO));
-        assertRefused(Reason.PERMISSION_DENIED, () -> admin.commit("log", "payroll", 0, 0, ""));
+        assertRefused(Reason.PERMISSION_DENIED, () -> admin.groups().commit("log", "payroll", 0, 0, ""));
         assertRefused(
                 Reason.PERMISSION_DENIED,
-                () -> admin.subscribe(
-                        new SubscribeRequest("payroll", "log", "", "test", OptionalInt.empty(), StartPosition.EARLIEST),
-                        RecordingSubscriber.unlimited()));
+                () -> admin.reader()
+                        .subscribe(
+                                new SubscribeRequest(
+                                        "payroll", "log", "", "test", OptionalInt.empty(), StartPosition.EARLIEST),
+                                RecordingSubscriber.unlimited()));
 
         alter(admin, "w", "TRUE", null);
         assertThat(receive(admin, "payroll", Duration.ofSeconds(30))).hasSize(1);
@@ -96,12 +99,12 @@ class GroupAccessTest extends SessionFixture {
     @Test
     void addingTopicNeedsTopicPermissionAndMatchingFilterScope() {
         assertRefused(Reason.PERMISSION_DENIED, () -> alter(kim, "w", null, 3, "news", "payroll"));
-        assertThat(admin.groups()).isEmpty();
+        assertThat(admin.groups().names()).isEmpty();
 
         alter(kim, "w", "FALSE", 3, "news");
 
         assertRefused(Reason.PERMISSION_DENIED, () -> alter(admin, "w", null, null, "payroll"));
-        assertThat(admin.describeGroup("w").topics()).containsExactly("news");
+        assertThat(admin.groups().describe("w").topics()).containsExactly("news");
     }
 
     @Test
@@ -119,7 +122,7 @@ class GroupAccessTest extends SessionFixture {
     void operatorCreatesAGroupWithItsTopics() {
         alter(operator, "w", null, 3, "payroll");
 
-        assertThat(admin.describeGroup("w").topics()).containsExactly("payroll");
+        assertThat(admin.groups().describe("w").topics()).containsExactly("payroll");
     }
 
     @Test
@@ -134,7 +137,7 @@ class GroupAccessTest extends SessionFixture {
     void scopeOfADeletedGroupIsRemoved() {
         alter(kim, "deleted", "TRUE", 3);
         alter(kim, "kept", "TRUE", 3);
-        kim.deleteGroup("deleted").join();
+        kim.groups().delete("deleted").join();
         now = now.plus(Duration.ofHours(1));
 
         alter(kim, "new", "TRUE", 3);
@@ -150,8 +153,8 @@ class GroupAccessTest extends SessionFixture {
         seek(admin, "payroll");
 
         assertRefused(Reason.PERMISSION_DENIED, () -> alter(kim, "w", null, 1));
-        assertRefused(Reason.PERMISSION_DENIED, () -> kim.deleteGroup("w").join());
+        assertRefused(Reason.PERMISSION_DENIED, () -> kim.groups().delete("w").join());
         assertThat(alter(kim, "w", null, 3).retries().maxAttempts()).isEqualTo(3);
-        assertThat(operator.deleteGroup("w").join()).isTrue();
+        assertThat(operator.groups().delete("w").join()).isTrue();
     }
 }

@@ -69,7 +69,7 @@ class GroupDenialTest extends SessionFixture {
             assertThat(assertRefused(Reason.PERMISSION_DENIED, () -> alter(kim, "w", change)))
                     .hasMessageContaining("repeat their current values");
         }
-        assertThat(admin.describeGroup("w").settings()).isEqualTo(limited);
+        assertThat(admin.groups().describe("w").settings()).isEqualTo(limited);
         assertThat(fixture.broker().accessEntries().policy().filterScopes()).isEmpty();
         assertThat(explainsAsAllowed("alter")).isFalse();
     }
@@ -90,7 +90,7 @@ class GroupDenialTest extends SessionFixture {
         allow("kim", "all group:*");
         deny("kim", "seek group:*");
         assertThat(explainsAsAllowed("delete")).isTrue();
-        assertThat(kim.deleteGroup("w").join()).isTrue();
+        assertThat(kim.groups().delete("w").join()).isTrue();
 
         long connection = 7;
         kim.connections().open(connection, false).join();
@@ -110,7 +110,7 @@ class GroupDenialTest extends SessionFixture {
                 Reason.SUBSCRIPTION_IN_USE,
                 () -> kim.connections().acquire(request).join());
         kim.connections().close(7).join();
-        assertThat(admin.describeGroup("w").settings()).isEqualTo(limited);
+        assertThat(admin.groups().describe("w").settings()).isEqualTo(limited);
     }
 
     @Test
@@ -121,7 +121,7 @@ class GroupDenialTest extends SessionFixture {
         alter(kim, "other", limits(5, 2));
 
         assertThat(assertRefused(
-                        Reason.PERMISSION_DENIED, () -> kim.deleteGroup("w").join()))
+                        Reason.PERMISSION_DENIED, () -> kim.groups().delete("w").join()))
                 .hasMessageContaining(denied);
         assertThat(explainsAsAllowed("delete")).isFalse();
 
@@ -134,8 +134,8 @@ class GroupDenialTest extends SessionFixture {
                 Reason.PERMISSION_DENIED,
                 () -> kim.connections().unsubscribe("w").join());
 
-        assertThat(admin.describeGroup("w").settings()).isEqualTo(limited);
-        assertThat(kim.deleteGroup("other").join()).isTrue();
+        assertThat(admin.groups().describe("w").settings()).isEqualTo(limited);
+        assertThat(kim.groups().delete("other").join()).isTrue();
     }
 
     private void subscribe(long connection, long id, String selector) {
@@ -149,9 +149,8 @@ class GroupDenialTest extends SessionFixture {
         assertRefused(Reason.INVALID_FIELD, () -> addRule(true, "alter group:w"));
         assertRefused(
                 Reason.INVALID_FIELD,
-                () -> admin.access()
-                        .createToken(
-                                Optional.empty(), "job", Optional.empty(), List.of(Permission.parse("alter group:w")))
+                () -> admin.tokens()
+                        .create(Optional.empty(), "job", Optional.empty(), List.of(Permission.parse("alter group:w")))
                         .join());
     }
 

@@ -44,8 +44,8 @@ class KafkaRewindTest extends SessionFixture {
         coordinator = groups.elect(0).join();
         partition = groups.requireTopic("news").partition(0);
         List<Permission> limits = List.of(Permission.parse("consume topic:*"), Permission.parse("consume group:*"));
-        app = forwarded(Identity.ofToken(admin.access()
-                .createToken(Optional.empty(), "app", Optional.empty(), limits)
+        app = forwarded(Identity.ofToken(admin.tokens()
+                .create(Optional.empty(), "app", Optional.empty(), limits)
                 .join()
                 .token()));
         commit("g", 9);
@@ -144,7 +144,7 @@ class KafkaRewindTest extends SessionFixture {
         }
         assertThat(audited()).containsExactly("admin seek group 'g' refused");
         assertRefused(Reason.PERMISSION_DENIED, this::deleteOffset);
-        app.commit("g", "news", 0, 3, "").join();
+        app.groups().commit("g", "news", 0, 3, "").join();
         assertThat(committed()).isEqualTo(9);
     }
 
@@ -155,7 +155,7 @@ class KafkaRewindTest extends SessionFixture {
         if (isTransaction) {
             app.transactions().transact(committingTen(metadata)).join();
         } else {
-            app.commit("g", "news", 0, 10, metadata).join();
+            app.groups().commit("g", "news", 0, 10, metadata).join();
         }
 
         assertThat(groups.offset("g", partition).map(KafkaOffset::of)).contains(new KafkaOffset(10, metadata));

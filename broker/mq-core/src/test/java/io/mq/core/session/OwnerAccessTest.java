@@ -58,8 +58,8 @@ class OwnerAccessTest extends SessionFixture {
     }
 
     private Session token(String... limits) {
-        String secret = admin.access()
-                .createToken(
+        String secret = admin.tokens()
+                .create(
                         Optional.of("ann"),
                         "narrow",
                         Optional.empty(),
@@ -100,7 +100,7 @@ class OwnerAccessTest extends SessionFixture {
         admin.transactions().force("x", false).join();
         assertDenied(() -> caller.transactions().forget("x"));
         assertDenied(() -> caller.access().alterUser("ann", Optional.of("new"), Optional.empty()));
-        assertDenied(() -> caller.access().createToken(Optional.empty(), "more", Optional.empty(), List.of()));
+        assertDenied(() -> caller.tokens().create(Optional.empty(), "more", Optional.empty(), List.of()));
     }
 
     @Test
@@ -161,7 +161,7 @@ class OwnerAccessTest extends SessionFixture {
                 .connections()
                 .close(CONNECTION)
                 .join();
-        assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.describeTopic(replies.name()));
+        assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.topics().describe(replies.name()));
     }
 
     @ParameterizedTest
@@ -177,8 +177,8 @@ class OwnerAccessTest extends SessionFixture {
         assertDenied(() -> bob.queues().alterGroup("count", new GroupChange().build(), topics));
         assertDenied(() ->
                 bob.queues().alterGroup("count", new GroupChange().filter("").build(), topics));
-        assertDenied(() ->
-                bob.seek(new SeekRequest("count", replies.name(), OptionalInt.empty(), StartPosition.EARLIEST, false)));
+        assertDenied(() -> bob.groups()
+                .seek(new SeekRequest("count", replies.name(), OptionalInt.empty(), StartPosition.EARLIEST, false)));
         assertDenied(() -> bob.queues().alterGroup(replies.name(), filter, List.of()));
 
         ann.queues().alterGroup("own", filter, topics).join();
@@ -190,7 +190,7 @@ class OwnerAccessTest extends SessionFixture {
 
         ann.connections().ensureDestination("jobs", true, true, 1).join();
 
-        assertThat(admin.groups()).doesNotContain("jobs");
+        assertThat(admin.groups().names()).doesNotContain("jobs");
     }
 
     @Test
@@ -201,7 +201,8 @@ class OwnerAccessTest extends SessionFixture {
 
         access.alterUser(decomposed, Optional.empty(), Optional.of(Set.of("viewer")))
                 .join();
-        access.createToken(Optional.of(decomposed), "job", Optional.empty(), List.of())
+        admin.tokens()
+                .create(Optional.of(decomposed), "job", Optional.empty(), List.of())
                 .join();
 
         assertThat(access.explain(Optional.of(decomposed), "describe", "cluster")

@@ -68,7 +68,7 @@ class PlanSessionTest extends SessionFixture {
     }
 
     private void commit(String group, long offset) {
-        admin.commit(group, "news", 0, offset, "").join();
+        admin.groups().commit(group, "news", 0, offset, "").join();
     }
 
     private Action seek(String group, StartPosition to) {
@@ -109,7 +109,7 @@ class PlanSessionTest extends SessionFixture {
         publish(2);
 
         Plan busy = deleteNews.refusalOf(empty);
-        assertThat(admin.describeTopic("news").messages()).isEqualTo(2);
+        assertThat(admin.topics().describe("news").messages()).isEqualTo(2);
         assertThat(texts(busy))
                 .contains("Deletes 2 messages.")
                 .last()
@@ -118,7 +118,7 @@ class PlanSessionTest extends SessionFixture {
 
         publish(1);
         deleteNews.confirm(busy);
-        assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.describeTopic("news"));
+        assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.topics().describe("news"));
     }
 
     @Test
@@ -126,7 +126,7 @@ class PlanSessionTest extends SessionFixture {
         Plan plan = deleteNews.plan();
         alter(TopicSetting.TTL, Duration.ofDays(1)).refusalOf(plan);
 
-        admin.deleteTopic("news").join();
+        admin.topics().delete("news").join();
         fixture.create("news", 1);
 
         assertThat(texts(deleteNews.refusalOf(plan))).containsExactly("Deletes topic 'news'.");
@@ -187,7 +187,7 @@ class PlanSessionTest extends SessionFixture {
         assertThat(texts(alter(TopicSetting.DELETE_SETTLED, true).plan())).endsWith("Deletes 1 message now.");
         assertThat(alter(TopicSetting.RETENTION, TopicConfig.FOREVER).plan().effects())
                 .isEmpty();
-        assertThat(admin.describeTopic("news").topic().config()).isEqualTo(TopicConfig.DEFAULTS);
+        assertThat(admin.topics().describe("news").topic().config()).isEqualTo(TopicConfig.DEFAULTS);
     }
 
     @Test
@@ -200,7 +200,8 @@ class PlanSessionTest extends SessionFixture {
         fixture.passTime(Duration.ofHours(2));
         assertThat(texts(alter(TopicSetting.KEEP_UNSETTLED, false).plan())).endsWith("Deletes 2 messages now.");
 
-        admin.alterTopic(
+        admin.topics()
+                .alter(
                         "news",
                         0,
                         TopicConfig.DEFAULTS
@@ -222,9 +223,9 @@ class PlanSessionTest extends SessionFixture {
         publish(1);
 
         Plan next = skip.refusalOf(plan);
-        assertThat(admin.describeGroup("g").lag()).isEqualTo(3);
+        assertThat(admin.groups().describe("g").lag()).isEqualTo(3);
         skip.confirm(next);
-        assertThat(admin.describeGroup("g").lag()).isZero();
+        assertThat(admin.groups().describe("g").lag()).isZero();
     }
 
     private void publishKeys(String... keys) {
@@ -311,7 +312,8 @@ class PlanSessionTest extends SessionFixture {
         // The scan takes 131,008 of the 140,003 messages, and finds that 131,007 do not match.
         for (int i = 0; i < 14; i++) {
             RecordBatch batch = RecordBatch.of(Collections.nCopies(10_000, Records.record("b", "")));
-            admin.publishBatch("news", OptionalInt.of(0), batch, Optional.empty())
+            admin.publisher()
+                    .publishBatch("news", OptionalInt.of(0), batch, Optional.empty())
                     .join();
         }
         assertThat(texts(deleteNews.plan())).endsWith(bound.formatted("8,996"));
@@ -337,10 +339,10 @@ class PlanSessionTest extends SessionFixture {
         assertThat(fixture.broker().accessEntries().policy().filterScope("g")).isEmpty();
         publishKeys("b");
         Plan next = narrow.refusalOf(plan);
-        assertThat(admin.describeGroup("g").settings().filter()).isEqualTo("key <> 'c'");
+        assertThat(admin.groups().describe("g").settings().filter()).isEqualTo("key <> 'c'");
 
         narrow.confirm(next);
-        assertThat(admin.describeGroup("g").settings().filter()).isEqualTo("key = 'a'");
+        assertThat(admin.groups().describe("g").settings().filter()).isEqualTo("key = 'a'");
     }
 
     @Test
@@ -364,14 +366,14 @@ class PlanSessionTest extends SessionFixture {
         publish(1);
         shred.confirm(shred.refusalOf(plan));
 
-        assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.describeTopic("news"));
+        assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.topics().describe("news"));
         assertThat(auditEvents)
                 .filteredOn(event -> event.action().equals("shred"))
                 .hasSize(1);
     }
 
     private void loseOffsets(long start, long end) throws IOException {
-        LogGap gap = new LogGap(admin.describeTopic("news").topic().partition(0), start, end);
+        LogGap gap = new LogGap(admin.topics().describe("news").topic().partition(0), start, end);
         fixture.restartWith(image -> {
             Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
             LogGap.replaceAll(numbers, List.of(gap));
@@ -415,7 +417,7 @@ class PlanSessionTest extends SessionFixture {
                 () -> seek("typo", StartPosition.LATEST)
                         .apply(Confirmation.NONE)
                         .join());
-        assertThat(admin.groups()).isEmpty();
+        assertThat(admin.groups().names()).isEmpty();
 
         admin.queues().changeGroup("a", limit, List.of("news")).join();
         admin.plans()
@@ -424,7 +426,7 @@ class PlanSessionTest extends SessionFixture {
                         true,
                         Optional.empty())
                 .join();
-        assertThat(admin.groups()).containsExactly("a", "b");
+        assertThat(admin.groups().names()).containsExactly("a", "b");
     }
 
     @Test
@@ -440,6 +442,6 @@ class PlanSessionTest extends SessionFixture {
         Plan next = purge.refusalOf(plan);
         assertThat(texts(next)).contains("Deletes 2 messages.", "Group 'g' loses 2 unread messages.");
         purge.confirm(next);
-        assertThat(admin.describeTopic("news").messages()).isOne();
+        assertThat(admin.topics().describe("news").messages()).isOne();
     }
 }

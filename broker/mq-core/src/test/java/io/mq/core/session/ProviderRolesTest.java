@@ -64,8 +64,9 @@ class ProviderRolesTest extends SessionFixture {
     }
 
     private String createToken() {
-        return signInThroughProvider()
-                .createToken(Optional.empty(), "job", Optional.empty(), List.of())
+        return forwarded(kim())
+                .tokens()
+                .create(Optional.empty(), "job", Optional.empty(), List.of())
                 .join()
                 .secret();
     }
@@ -107,7 +108,7 @@ class ProviderRolesTest extends SessionFixture {
         fixture.restartAtLevel(FeatureLevels.RELEASE_0_4);
         openSessions();
         createToken();
-        assertThat(admin.access().tokens())
+        assertThat(admin.tokens().list())
                 .allMatch(token -> token.providerRoles().isEmpty());
 
         addRule(false, "consume topic:payroll");

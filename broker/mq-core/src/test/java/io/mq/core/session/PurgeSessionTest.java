@@ -24,7 +24,7 @@ class PurgeSessionTest extends SessionFixture {
     @Test
     void topicPurgeNeedsDeleteNamesNoHiddenGroupAndIsAudited() {
         fixture.publish("news", "m");
-        admin.commit("hidden", "news", 0, 0, "").join();
+        admin.groups().commit("hidden", "news", 0, 0, "").join();
         Session kim = user("kim");
         allow("kim", "consume topic:news");
         assertRefused(Reason.PERMISSION_DENIED, () -> purgeNews(kim, Trims.DRY_RUN));

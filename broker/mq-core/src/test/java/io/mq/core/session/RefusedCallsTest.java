@@ -70,7 +70,7 @@ class RefusedCallsTest extends SessionFixture {
         allow("kim", "consume,create,publish,alter topic:*");
         allow("kim", "consume,delete,seek group:*");
         deny("kim", "consume topic:payroll");
-        admin.createTopic("prices", 1, COMPACT).join();
+        admin.topics().create("prices", 1, COMPACT).join();
         fixture.create("wide", 12);
         fixture.create(LONG_NAME, 1);
         kim.connections().open(CONNECTION, false).join();
@@ -89,8 +89,8 @@ class RefusedCallsTest extends SessionFixture {
                             .join())
                     .hasSize(1);
         }
-        kim.commit("log", "news", 0, 0, "").join();
-        kim.commit("log", "prices", 0, 0, "").join();
+        kim.groups().commit("log", "news", 0, 0, "").join();
+        kim.groups().commit("log", "prices", 0, 0, "").join();
     }
 
     @TestFactory
@@ -168,9 +168,15 @@ class RefusedCallsTest extends SessionFixture {
     @TestFactory
     Stream<DynamicTest> refusedChangeIsNotAppliedInPart() {
         return Stream.of(
-                refused("partitions, bad settings", Reason.INVALID_FIELD, () -> admin.alterTopic("news", 2, COMPACT)),
-                refused("settings, bad partitions", Reason.INVALID_FIELD, () -> admin.alterTopic("wide", 2, COMPACT)),
-                refused("shred", Reason.MASTER_KEY_MISSING, () -> admin.shredTopic("news")),
+                refused(
+                        "partitions, bad settings",
+                        Reason.INVALID_FIELD,
+                        () -> admin.topics().alter("news", 2, COMPACT)),
+                refused(
+                        "settings, bad partitions",
+                        Reason.INVALID_FIELD,
+                        () -> admin.topics().alter("wide", 2, COMPACT)),
+                refused("shred", Reason.MASTER_KEY_MISSING, () -> admin.topics().shred("news")),
                 refused("group, missing topic", Reason.TOPIC_NOT_FOUND, () -> alter("new", QUEUE, "news", "missing")),
                 refused("group, compacted topic", Reason.WRONG_ACK_MODE, () -> alter("new", QUEUE, "news", "prices")),
                 withRoom(SOME_ROOM, "group, too many offsets", () -> alter("new", QUEUE, "news", "wide")),
@@ -187,8 +193,9 @@ class RefusedCallsTest extends SessionFixture {
                 withRoom(
                         SOME_ROOM,
                         "seek",
-                        () -> kim.seek(
-                                new SeekRequest("log", "wide", OptionalInt.empty(), StartPosition.LATEST, false))),
+                        () -> kim.groups()
+                                .seek(new SeekRequest(
+                                        "log", "wide", OptionalInt.empty(), StartPosition.LATEST, false))),
                 refused("bulk publish", Reason.PARTITION_NOT_FOUND, () -> publishTo(0, 1, 99)),
                 refused(
                         "password, bad role",
@@ -217,18 +224,26 @@ class RefusedCallsTest extends SessionFixture {
     }
 
     private CompletableFuture<?> deadLetter(String payload, Duration delay) {
-        return kim.publish(new PublishRequest(
-                "news", OptionalInt.empty(), Records.record(payload), true, Optional.empty(), new Due.After(delay)));
+        return kim.publisher()
+                .publish(new PublishRequest(
+                        "news",
+                        OptionalInt.empty(),
+                        Records.record(payload),
+                        true,
+                        Optional.empty(),
+                        new Due.After(delay)));
     }
 
     private CompletableFuture<?> publishTo(int... partitions) {
-        return kim.publishAll(
-                "wide",
-                bulk -> IntStream.of(partitions).forEach(each -> bulk.add(OptionalInt.of(each), Records.record("x"))),
-                Optional.empty(),
-                Due.NOW,
-                Optional.empty(),
-                Runnable::run);
+        return kim.publisher()
+                .publishAll(
+                        "wide",
+                        bulk -> IntStream.of(partitions)
+                                .forEach(each -> bulk.add(OptionalInt.of(each), Records.record("x"))),
+                        Optional.empty(),
+                        Due.NOW,
+                        Optional.empty(),
+                        Runnable::run);
     }
 
     private DynamicTest refused(String name, Reason reason, Supplier<CompletableFuture<?>> call) {

@@ -283,8 +283,8 @@ class RepeatingSessionTest extends SessionFixture {
         declare(forwarded(Identity.ofToken(session)), "session");
         declare(forwarded(Identity.ofToken(token)), "token");
 
-        admin.access().deleteToken(session.id()).join();
-        admin.access().deleteToken(token.id()).join();
+        admin.tokens().delete(session.id()).join();
+        admin.tokens().delete(token.id()).join();
         setClock(60);
 
         awaitDue("session", 60);
@@ -304,8 +304,8 @@ class RepeatingSessionTest extends SessionFixture {
     }
 
     private static AccessToken consoleToken(Session caller, String owner, int hours, boolean isSession) {
-        return caller.access()
-                .createToken(Optional.of(owner), "console", Optional.of(Duration.ofHours(hours)), List.of(), isSession)
+        return caller.tokens()
+                .create(Optional.of(owner), "console", Optional.of(Duration.ofHours(hours)), List.of(), isSession)
                 .join()
                 .token();
     }
@@ -423,7 +423,7 @@ class RepeatingSessionTest extends SessionFixture {
         setClock(60);
         awaitDue("s", 60);
 
-        admin.shredTopic("news").join();
+        admin.topics().shred("news").join();
         admin.connections().close(1).join();
 
         await().until(() -> statistics().active() + statistics().failing() == 0);
@@ -437,7 +437,7 @@ class RepeatingSessionTest extends SessionFixture {
         Record keyed = TICK.withKey(Optional.of(StandardCharsets.UTF_8.encode("key")));
         declare(admin, "s", MINUTELY, keyed);
         awaitPass();
-        admin.alterTopic("news", 7, TopicConfig.DEFAULTS).join();
+        admin.topics().alter("news", 7, TopicConfig.DEFAULTS).join();
         int partition = new Partitioner().choose(keyed.key(), 7);
         assertThat(partition).isPositive();
 
@@ -480,7 +480,7 @@ class RepeatingSessionTest extends SessionFixture {
                 () -> IntStream.range(0, 1000).forEach(i -> declare(admin, "s" + i, MINUTELY, large)));
         assertThat(declare(admin, "s0", MINUTELY, large).outcome()).isEqualTo(Outcome.UNCHANGED);
 
-        admin.deleteTopic("news").join();
+        admin.topics().delete("news").join();
         fixture.create("news", 1);
 
         assertThat(declare(admin, "s0", MINUTELY, large).outcome()).isEqualTo(Outcome.CREATED);
@@ -522,7 +522,7 @@ class RepeatingSessionTest extends SessionFixture {
         setClock(60);
 
         await().until(() -> statistics().published() == count);
-        assertThat(admin.describeTopic("news").messages()).isEqualTo(count);
+        assertThat(admin.topics().describe("news").messages()).isEqualTo(count);
         assertThat(stored(0))
                 .map(record -> record.lastHeaderValue("mq.schedule"))
                 .doesNotHaveDuplicates();

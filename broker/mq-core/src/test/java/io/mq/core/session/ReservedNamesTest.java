@@ -35,7 +35,7 @@ class ReservedNamesTest extends SessionFixture {
 
         assertRefused(Reason.TOPIC_EXISTS, use(QUEUE, "report 24")::join);
         assertRefused(Reason.TOPIC_EXISTS, use(TOPIC, "report_2024")::join);
-        assertThat(admin.groups()).isEmpty();
+        assertThat(admin.groups().names()).isEmpty();
 
         reserve("report_2024", "");
         use(QUEUE, "report_2024").join();
@@ -71,7 +71,8 @@ class ReservedNamesTest extends SessionFixture {
     void creatingTheTopicAgainNeedNotNameItsDestination() {
         use(TOPIC, "prices").join();
 
-        admin.createTopic("prices", 1, TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true))
+        admin.topics()
+                .create("prices", 1, TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true))
                 .join();
     }
 

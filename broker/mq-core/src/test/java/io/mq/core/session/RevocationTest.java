@@ -35,9 +35,9 @@ class RevocationTest extends SessionFixture {
 
     private List<CompletableFuture<?>> waitingCalls() {
         return List.of(
-                bob.fetch("news", 0, 0, 1, 1 << 20, WAIT),
-                bob.fetchOldest("news", 0, 1, 1 << 20, WAIT, bytes -> true),
-                bob.fetchBatches("news", 0, 0, 1 << 20, WAIT),
+                bob.reader().fetch("news", 0, 0, 1, 1 << 20, WAIT),
+                bob.reader().fetchOldest("news", 0, 1, 1 << 20, WAIT, bytes -> true),
+                bob.reader().fetchBatches("news", 0, 0, 1 << 20, WAIT),
                 bob.queues().receive(work("news"), 1, WAIT));
     }
 
@@ -75,7 +75,7 @@ class RevocationTest extends SessionFixture {
     @Test
     void forwardedCallDeliversNothingAfterAPasswordChange() {
         put(new User("bob", Optional.of("old hash"), Set.of("consumer"), "").toEntry());
-        CompletableFuture<?> fetch = forwarded("bob").fetch("news", 0, 0, 1, 1 << 20, WAIT);
+        CompletableFuture<?> fetch = forwarded("bob").reader().fetch("news", 0, 0, 1, 1 << 20, WAIT);
 
         put(new User("bob", Optional.of("new hash"), Set.of("consumer"), "").toEntry());
         fixture.publish("news", "secret");
@@ -95,8 +95,10 @@ class RevocationTest extends SessionFixture {
     @Test
     void revocationEndsSubscriptionBeforeNextMessage() {
         RecordingSubscriber subscriber = RecordingSubscriber.unlimited();
-        bob.subscribe(
-                new SubscribeRequest("news", "g", "", "test", OptionalInt.empty(), StartPosition.EARLIEST), subscriber);
+        bob.reader()
+                .subscribe(
+                        new SubscribeRequest("news", "g", "", "test", OptionalInt.empty(), StartPosition.EARLIEST),
+                        subscriber);
         fixture.publish("news", "before");
         await().until(() -> !subscriber.payloads().isEmpty());
 

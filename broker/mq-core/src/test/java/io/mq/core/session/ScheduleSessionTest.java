@@ -47,8 +47,14 @@ class ScheduleSessionTest extends SessionFixture {
     private CompletableFuture<Published> schedule(int partition, Duration delay, List<String> payloads) {
         RecordBatch batch =
                 RecordBatch.of(payloads.stream().map(Records::record).toList());
-        return admin.publishBatch(
-                TOPIC, OptionalInt.of(partition), batch, Optional.empty(), new Due.After(delay), Optional.empty());
+        return admin.publisher()
+                .publishBatch(
+                        TOPIC,
+                        OptionalInt.of(partition),
+                        batch,
+                        Optional.empty(),
+                        new Due.After(delay),
+                        Optional.empty());
     }
 
     private void schedule(int hours, String... payloads) {
@@ -103,7 +109,7 @@ class ScheduleSessionTest extends SessionFixture {
     }
 
     private void awaitScheduled(long count) {
-        await().until(() -> admin.describeTopic(TOPIC).scheduled() == count);
+        await().until(() -> admin.topics().describe(TOPIC).scheduled() == count);
     }
 
     @Test

@@ -168,25 +168,25 @@ class SessionsTest {
     @Test
     void anonymousCallerIsAllowedWhenAuthenticationIsOff() {
         Session nobody = nobody(sessions(SignIn.OFF));
-        assertThat(nobody.topics()).hasSize(2);
-        assertThat(nobody.describeTopic("other").topic().name()).isEqualTo("other");
+        assertThat(nobody.topics().list()).hasSize(2);
+        assertThat(nobody.topics().describe("other").topic().name()).isEqualTo("other");
     }
 
     @Test
     void anonymousCallerIsRejectedWhenAuthenticationIsRequired() {
         Session nobody = nobody(sessions);
-        assertRefused(Reason.UNAUTHENTICATED, () -> nobody.describeTopic("orders"));
-        assertRefused(Reason.UNAUTHENTICATED, () -> nobody.deleteTopic("orders"));
-        assertThat(nobody.topics()).isEmpty();
+        assertRefused(Reason.UNAUTHENTICATED, () -> nobody.topics().describe("orders"));
+        assertRefused(Reason.UNAUTHENTICATED, () -> nobody.topics().delete("orders"));
+        assertThat(nobody.topics().list()).isEmpty();
     }
 
     @Test
     void optionalAuthenticationAllowsAnonymousCallsButChecksGivenCredentials() {
         sessions = sessions(SignIn.OPTIONAL);
-        assertThat(nobody(sessions).topics()).hasSize(2);
+        assertThat(nobody(sessions).topics().list()).hasSize(2);
         assertThat(sessions.metrics().anonymousAddresses()).containsExactly("192.0.2.7");
         Session alice = signIn(basic("alice", "secret"));
-        assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> alice.topics().delete("orders"));
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "wrong")));
     }
 
@@ -194,21 +194,23 @@ class SessionsTest {
     void rulesDetermineAllowedOperations() {
         Session alice = signIn(basic("alice", "secret"));
         assertThat(alice.authorizer().caller().name()).isEqualTo("alice");
-        assertThat(alice.describeTopic("orders").topic().name()).isEqualTo("orders");
-        assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));
-        assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("missing"));
-        assertRefused(Reason.PERMISSION_DENIED, alice::describeCluster);
-        assertRefused(Reason.INVALID_NAME, () -> alice.deleteTopic("a\nb"));
+        assertThat(alice.topics().describe("orders").topic().name()).isEqualTo("orders");
+        assertRefused(Reason.PERMISSION_DENIED, () -> alice.topics().delete("orders"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> alice.topics().delete("missing"));
+        assertRefused(Reason.PERMISSION_DENIED, alice.cluster()::describe);
+        assertRefused(Reason.INVALID_NAME, () -> alice.topics().delete("a\nb"));
     }
 
     @Test
     void hiddenAndMissingTopicsGiveSameError() {
         put(new User("alice", Optional.of(TestPasswords.hash("secret")), Set.of(), ""));
         Session alice = signIn(basic("alice", "secret"));
-        assertThat(alice.topics()).extracting(each -> each.topic().name()).containsExactly("orders");
-        assertThatThrownBy(() -> alice.describeTopic("other"))
+        assertThat(alice.topics().list())
+                .extracting(each -> each.topic().name())
+                .containsExactly("orders");
+        assertThatThrownBy(() -> alice.topics().describe("other"))
                 .hasMessage("'alice' may not describe topic 'other'; ask an administrator for permission");
-        assertThatThrownBy(() -> alice.describeTopic("none"))
+        assertThatThrownBy(() -> alice.topics().describe("none"))
                 .hasMessage("'alice' may not describe topic 'none'; ask an administrator for permission");
     }
 
@@ -242,9 +244,9 @@ class SessionsTest {
 
         idle.close();
         put(new User("alice", Optional.of(TestPasswords.hash("other")), Set.of("consumer"), ""));
-        assertRefused(Reason.UNAUTHENTICATED, () -> alice.describeTopic("orders"));
+        assertRefused(Reason.UNAUTHENTICATED, () -> alice.topics().describe("orders"));
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "secret")));
-        assertThat(signIn(basic("alice", "other")).topics()).hasSize(2);
+        assertThat(signIn(basic("alice", "other")).topics().list()).hasSize(2);
         sessions.endUnauthorized();
         assertThat(ends).hasSize(1);
     }
@@ -256,10 +258,10 @@ class SessionsTest {
                 "mq_secret", "alice", "job", START, Optional.of(end), List.of(Permission.parse("publish topic:*")));
         fixture.broker().accessEntries().put(token.toEntry(), Expected.NOTHING).join();
         Session job = signIn("Bearer mq_secret");
-        assertThat(job.topics()).extracting(each -> each.topic().name()).containsExactly("orders");
+        assertThat(job.topics().list()).extracting(each -> each.topic().name()).containsExactly("orders");
 
         now.set(end);
-        assertRefused(Reason.UNAUTHENTICATED, () -> job.describeTopic("orders"));
+        assertRefused(Reason.UNAUTHENTICATED, () -> job.topics().describe("orders"));
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn("Bearer mq_secret"));
 
         now.set(START);
@@ -277,9 +279,9 @@ class SessionsTest {
         assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "wrong")));
         assertThat(events).as("audit events after two throttled attempts").hasSize(audited + 1);
         Credentials elsewhere = new Credentials(Optional.of(basic("alice", "secret")), List.of(), "192.0.2.2");
-        assertThat(sessions.signIn(elsewhere).join().topics()).hasSize(2);
+        assertThat(sessions.signIn(elsewhere).join().topics().list()).hasSize(2);
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-        assertThat(signIn(basic("alice", "secret")).topics()).hasSize(2);
+        assertThat(signIn(basic("alice", "secret")).topics().list()).hasSize(2);
     }
 
     @Test
@@ -290,7 +292,7 @@ class SessionsTest {
         assertRefused(Reason.BROKER_BUSY, () -> signIn(basic("alice", "secret")));
 
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
-        assertThat(signIn(basic("alice", "secret")).topics()).hasSize(2);
+        assertThat(signIn(basic("alice", "secret")).topics().list()).hasSize(2);
     }
 
     @Test
@@ -329,10 +331,10 @@ class SessionsTest {
     @Test
     void changesAndDenialsAreAudited() {
         Session alice = signIn(basic("alice", "secret"));
-        assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> alice.topics().delete("orders"));
         assertRefused(Reason.UNAUTHENTICATED, () -> signIn(basic("alice", "wrong")));
         allow("create topic:new");
-        alice.createTopic("new", 1, TopicConfig.DEFAULTS).join();
+        alice.topics().create("new", 1, TopicConfig.DEFAULTS).join();
         assertThat(events)
                 .extracting(
                         event -> "%s %s %s %s".formatted(event.user(), event.action(), event.object(), event.outcome()))
@@ -358,7 +360,7 @@ class SessionsTest {
                 new Credentials(Optional.empty(), List.of(node), "192.0.2.9", alice.forwardedCaller());
         Session there = sessions.signIn(forwardedCaller).join();
         assertThat(there.authorizer().caller()).isEqualTo(alice.authorizer().caller());
-        assertRefused(Reason.PERMISSION_DENIED, () -> there.deleteTopic("orders"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> there.topics().delete("orders"));
         assertThat(events).extracting(Audit.Event::address).containsExactly("192.0.2.1");
 
         Credentials itself = new Credentials(Optional.empty(), List.of(node), "192.0.2.9");
@@ -367,29 +369,29 @@ class SessionsTest {
 
         Credentials pretended = new Credentials(Optional.empty(), List.of(), "192.0.2.9", alice.forwardedCaller());
         Session stranger = sessions.signIn(pretended).join();
-        assertRefused(Reason.UNAUTHENTICATED, () -> stranger.describeTopic("orders"));
+        assertRefused(Reason.UNAUTHENTICATED, () -> stranger.topics().describe("orders"));
     }
 
     @Test
     void tokenCannotCreateAnotherToken() {
         AccessToken token = AccessToken.of("mq_secret", "alice", "job", START, Optional.empty(), List.of());
         fixture.broker().accessEntries().put(token.toEntry(), Expected.NOTHING).join();
-        AccessAdministration job = signIn("Bearer mq_secret").access();
+        TokenAdministration job = signIn("Bearer mq_secret").tokens();
         assertRefused(
-                Reason.PERMISSION_DENIED, () -> job.createToken(Optional.empty(), "more", Optional.empty(), List.of()));
-        AccessAdministration alice = signIn(basic("alice", "secret")).access();
-        assertThat(alice.createToken(Optional.empty(), "more", Optional.empty(), List.of())
+                Reason.PERMISSION_DENIED, () -> job.create(Optional.empty(), "more", Optional.empty(), List.of()));
+        TokenAdministration alice = signIn(basic("alice", "secret")).tokens();
+        assertThat(alice.create(Optional.empty(), "more", Optional.empty(), List.of())
                         .join()
                         .secret())
                 .startsWith("mq_");
-        assertThat(alice.tokens()).hasSize(2);
+        assertThat(alice.list()).hasSize(2);
     }
 
     @Test
     void usersAndRulesSurviveARestart() throws Exception {
         fixture.restart();
         sessions = sessions(SignIn.REQUIRED);
-        assertThat(signIn(basic("alice", "secret")).topics()).hasSize(2);
+        assertThat(signIn(basic("alice", "secret")).topics().list()).hasSize(2);
     }
 
     private Session aliceWith(QuotaLimit bound, long max) {
@@ -407,7 +409,8 @@ class SessionsTest {
     void publisherOverQuotaIsPausedUntilQuotaRefills() {
         Session alice = aliceWith(QuotaLimit.PUBLISH_MESSAGES, 10);
 
-        alice.publishBatch("orders", OptionalInt.of(0), batchOf(30), Optional.empty())
+        alice.publisher()
+                .publishBatch("orders", OptionalInt.of(0), batchOf(30), Optional.empty())
                 .join();
 
         assertThat(Duration.ofNanos(alice.publishPauseNanos())).hasSeconds(2);
@@ -423,38 +426,40 @@ class SessionsTest {
     @Test
     void messagesInFetchedBatchesCountAgainstTheQuota() {
         Session alice = aliceWith(QuotaLimit.CONSUME_MESSAGES, 10);
-        alice.publishBatch("orders", OptionalInt.of(0), batchOf(15), Optional.empty())
+        alice.publisher()
+                .publishBatch("orders", OptionalInt.of(0), batchOf(15), Optional.empty())
                 .join();
-        alice.publishBatch("orders", OptionalInt.of(0), batchOf(25), Optional.empty())
+        alice.publisher()
+                .publishBatch("orders", OptionalInt.of(0), batchOf(25), Optional.empty())
                 .join();
 
-        alice.fetchBatches("orders", 0, 0, 1 << 20, Duration.ZERO).join();
+        alice.reader().fetchBatches("orders", 0, 0, 1 << 20, Duration.ZERO).join();
 
         assertThat(Duration.ofNanos(alice.consumePauseNanos())).hasSeconds(3);
-        assertRefused(Reason.QUOTA_EXCEEDED, () -> alice.fetch("orders", 0, 0, 1, 1 << 20, Duration.ZERO));
+        assertRefused(Reason.QUOTA_EXCEEDED, () -> alice.reader().fetch("orders", 0, 0, 1, 1 << 20, Duration.ZERO));
     }
 
     @Test
     void topicCountsAgainstQuotaFromCreateRequestUntilDeletion() throws Exception {
         allow("all topic:*");
         Session alice = aliceWith(QuotaLimit.TOPICS, 2);
-        assertRefused(Reason.INVALID_FIELD, () -> alice.createTopic("bad", -1, TopicConfig.DEFAULTS));
-        var first = alice.createTopic("a", 1, TopicConfig.DEFAULTS);
-        var second = alice.createTopic("b", 1, TopicConfig.DEFAULTS);
-        assertRefused(Reason.QUOTA_EXCEEDED, () -> alice.createTopic("c", 1, TopicConfig.DEFAULTS));
+        assertRefused(Reason.INVALID_FIELD, () -> alice.topics().create("bad", -1, TopicConfig.DEFAULTS));
+        var first = alice.topics().create("a", 1, TopicConfig.DEFAULTS);
+        var second = alice.topics().create("b", 1, TopicConfig.DEFAULTS);
+        assertRefused(Reason.QUOTA_EXCEEDED, () -> alice.topics().create("c", 1, TopicConfig.DEFAULTS));
         first.join();
         second.join();
 
         fixture.restart();
         sessions = sessions(SignIn.REQUIRED);
         Session again = signIn(basic("alice", "secret"));
-        assertRefused(Reason.QUOTA_EXCEEDED, () -> again.createTopic("c", 1, TopicConfig.DEFAULTS));
-        assertThat(again.createTopic("a", 1, TopicConfig.DEFAULTS).join().isNew())
+        assertRefused(Reason.QUOTA_EXCEEDED, () -> again.topics().create("c", 1, TopicConfig.DEFAULTS));
+        assertThat(again.topics().create("a", 1, TopicConfig.DEFAULTS).join().isNew())
                 .isFalse();
 
-        again.deleteTopic("a").join();
+        again.topics().delete("a").join();
         fixture.create("a", 1);
-        assertThat(again.createTopic("c", 1, TopicConfig.DEFAULTS).join().isNew())
+        assertThat(again.topics().create("c", 1, TopicConfig.DEFAULTS).join().isNew())
                 .isTrue();
     }
 
@@ -559,18 +564,18 @@ class SessionsTest {
 
     @Test
     void tokenCanRevokeOnlyItself() {
-        AccessAdministration alice = signIn(basic("alice", "secret")).access();
-        var own = alice.createToken(Optional.empty(), "own", Optional.empty(), List.of())
+        TokenAdministration alice = signIn(basic("alice", "secret")).tokens();
+        var own = alice.create(Optional.empty(), "own", Optional.empty(), List.of())
                 .join();
-        var other = alice.createToken(Optional.empty(), "other", Optional.empty(), List.of())
+        var other = alice.create(Optional.empty(), "other", Optional.empty(), List.of())
                 .join();
-        AccessAdministration holder = signIn("Bearer " + own.secret()).access();
+        TokenAdministration holder = signIn("Bearer " + own.secret()).tokens();
 
         assertRefused(
-                Reason.PERMISSION_DENIED, () -> holder.deleteToken(other.token().id()));
-        holder.deleteToken(own.token().id()).join();
+                Reason.PERMISSION_DENIED, () -> holder.delete(other.token().id()));
+        holder.delete(own.token().id()).join();
 
-        assertThat(alice.tokens()).extracting(AccessToken::label).containsExactly("other");
+        assertThat(alice.list()).extracting(AccessToken::label).containsExactly("other");
     }
 
     @Test
@@ -578,11 +583,11 @@ class SessionsTest {
         allow("administer cluster");
         allow("seek group:g");
         Session alice = signIn(basic("alice", "secret"));
-        assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("orders"));
-        assertRefused(Reason.PERMISSION_DENIED, () -> alice.deleteTopic("other"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> alice.topics().delete("orders"));
+        assertRefused(Reason.PERMISSION_DENIED, () -> alice.topics().delete("other"));
         List.of(true, false)
-                .forEach(isDryRun -> alice.seek(
-                                new SeekRequest("g", "orders", OptionalInt.empty(), StartPosition.LATEST, isDryRun))
+                .forEach(isDryRun -> alice.groups()
+                        .seek(new SeekRequest("g", "orders", OptionalInt.empty(), StartPosition.LATEST, isDryRun))
                         .join());
 
         assertThat(alice.access().audit(1, Optional.of(Audit.Outcome.REFUSED)).join())
@@ -628,11 +633,12 @@ class SessionsTest {
 
         for (String topic : List.of("other", "missing")) {
             List<ThrowingCallable> calls = List.of(
-                    () -> alice.commit("g", topic, 0, 0, "").join(),
-                    () -> alice.commit("g", topic, 0, 0, "", 1).join(),
-                    () -> alice.commitFetched("g", topic, 0, 0, "", 1).join(),
-                    () -> alice.offsets("g", topic),
-                    () -> alice.seekTopic(new SeekRequest("g", topic, OptionalInt.empty(), StartPosition.LATEST, true))
+                    () -> alice.groups().commit("g", topic, 0, 0, "").join(),
+                    () -> alice.groups().commit("g", topic, 0, 0, "", 1).join(),
+                    () -> alice.groups().commitFetched("g", topic, 0, 0, "", 1).join(),
+                    () -> alice.groups().offsets("g", topic),
+                    () -> alice.groups()
+                            .seekTopic(new SeekRequest("g", topic, OptionalInt.empty(), StartPosition.LATEST, true))
                             .join(),
                     () -> queues.free(topic, "g", first).join(),
                     () -> queues.skip(topic, "g", first).join(),
@@ -691,8 +697,8 @@ class SessionsTest {
         }
         Session alice = aliceWithoutRoles();
 
-        assertThat(alice.describeGroup("g").topics()).containsExactly("orders");
-        assertThat(alice.describeGroup("g").problems())
+        assertThat(alice.groups().describe("g").topics()).containsExactly("orders");
+        assertThat(alice.groups().describe("g").problems())
                 .singleElement()
                 .asString()
                 .contains("'orders'");
@@ -783,7 +789,7 @@ class SessionsTest {
         assertThat(bob.authorizer().caller().roles()).containsExactlyInAnyOrder("viewer", "staff");
 
         put(new User("bob", Optional.of("hash"), Set.of(), ""));
-        assertRefused(Reason.UNAUTHENTICATED, bob::topics);
+        assertRefused(Reason.UNAUTHENTICATED, bob.topics()::list);
     }
 
     @Test
@@ -815,7 +821,7 @@ class SessionsTest {
         access.addRule(true, Subject.role("read:orders"), Permission.parse("consume topic:other"))
                 .join();
 
-        assertThat(signIn("Bearer " + name).topics()).hasSize(2);
+        assertThat(signIn("Bearer " + name).topics().list()).hasSize(2);
     }
 
     /**

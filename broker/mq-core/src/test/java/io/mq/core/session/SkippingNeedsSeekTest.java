@@ -37,7 +37,7 @@ class SkippingNeedsSeekTest extends SessionFixture {
     }
 
     private String filterOf(String group) {
-        return admin.describeGroup(group).settings().filter();
+        return admin.groups().describe(group).settings().filter();
     }
 
     @Test
@@ -66,7 +66,7 @@ class SkippingNeedsSeekTest extends SessionFixture {
     @Test
     void logGroupThatHasOnlyOffsetsIsAnExistingGroup() {
         Session consumer = user("kim", "consumer");
-        consumer.commit("log", "news", 0, 0, "").join();
+        consumer.groups().commit("log", "news", 0, 0, "").join();
 
         assertRefused(
                 Reason.PERMISSION_DENIED, () -> filter(consumer, "log", "FALSE").join());
@@ -129,7 +129,7 @@ class SkippingNeedsSeekTest extends SessionFixture {
         assertRefused(
                 Reason.PERMISSION_DENIED,
                 () -> worker.connections().acquire(changed).join());
-        assertThat(admin.describeGroup("w").lag()).isEqualTo(1);
+        assertThat(admin.groups().describe("w").lag()).isEqualTo(1);
     }
 
     @Test
@@ -152,7 +152,8 @@ class SkippingNeedsSeekTest extends SessionFixture {
         fixture.publish("news", "second");
 
         assertRefused(
-                Reason.LEASE_LOST, () -> worker.commit("w", "news", 0, 2, "").join());
-        assertThat(admin.describeGroup("w").lag()).isEqualTo(2);
+                Reason.LEASE_LOST,
+                () -> worker.groups().commit("w", "news", 0, 2, "").join());
+        assertThat(admin.groups().describe("w").lag()).isEqualTo(2);
     }
 }

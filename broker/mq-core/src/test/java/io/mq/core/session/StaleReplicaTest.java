@@ -88,8 +88,10 @@ class StaleReplicaTest extends SessionFixture {
     @Test
     void refusalStandsUnlessWhatItLackedHasArrived() {
         Session bob = user("bob");
-        BrokerException denied = assertRefused(Reason.PERMISSION_DENIED, () -> bob.describeTopic("news"));
-        BrokerException unknown = assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.describeTopic("late"));
+        BrokerException denied =
+                assertRefused(Reason.PERMISSION_DENIED, () -> bob.topics().describe("news"));
+        BrokerException unknown =
+                assertRefused(Reason.TOPIC_NOT_FOUND, () -> admin.topics().describe("late"));
 
         allow("bob", "publish topic:payroll");
         fixture.create("other", 1);

@@ -40,7 +40,7 @@ class SubscriptionSafetyTest extends SessionFixture {
                     Reason.GROUP_NOT_FOUND,
                     () -> admin.connections().unsubscribe(group).join());
         }
-        assertThat(admin.groups()).hasSize(2);
+        assertThat(admin.groups().names()).hasSize(2);
     }
 
     @Test
@@ -70,7 +70,7 @@ class SubscriptionSafetyTest extends SessionFixture {
             subscribe(next, Kind.SHARED_SUBSCRIPTION, "s", "");
             closed.join();
 
-            assertThat(admin.describeGroup("s").topics()).containsExactly("news");
+            assertThat(admin.groups().describe("s").topics()).containsExactly("news");
             previous = next;
         }
     }
@@ -78,7 +78,7 @@ class SubscriptionSafetyTest extends SessionFixture {
     @Test
     void consumerDoesNotRecreateItsDeletedGroupWithoutTheSelector() {
         Claim claim = subscribe(connect(), Kind.DURABLE_SUBSCRIPTION, "s", "a = 1");
-        admin.deleteGroup("s").join();
+        admin.groups().delete("s").join();
         WorkRequest request = new WorkRequest("news", "s", claim.consumerIdPrefix(), "test", Optional.empty());
 
         assertRefused(

@@ -27,8 +27,8 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
-import io.mq.core.session.AccessAdministration.NewToken;
 import io.mq.core.session.AccessAdministration.UserChange;
+import io.mq.core.session.TokenAdministration.NewToken;
 import io.mq.core.session.auth.Credentials;
 import io.mq.core.session.auth.Identity;
 import java.io.IOException;
@@ -256,7 +256,7 @@ class UserAdministrationTest extends SessionFixture {
         assertRefused(
                 Reason.INVALID_FIELD, () -> admin.access().forgetUser("shop-eu").join());
 
-        admin.deleteTopic("shop-eu-orders").join();
+        admin.topics().delete("shop-eu-orders").join();
         admin.access().forgetUser("shop-eu").join();
         assertThat(readable(shop, topics)).containsExactly(topics);
     }
@@ -322,8 +322,8 @@ class UserAdministrationTest extends SessionFixture {
     void administratorWhoCannotSignInDoesNotCount() {
         addUser("ghost", "admin").join();
         token(admin, "ghost", Optional.of(Duration.ofSeconds(1)));
-        admin.access()
-                .createToken(
+        admin.tokens()
+                .create(
                         Optional.of("ghost"),
                         "narrow",
                         Optional.empty(),
@@ -345,8 +345,8 @@ class UserAdministrationTest extends SessionFixture {
     }
 
     private static NewToken token(Session creator, String owner, Optional<Duration> lifetime) {
-        return creator.access()
-                .createToken(Optional.of(owner), "job", lifetime, List.of())
+        return creator.tokens()
+                .create(Optional.of(owner), "job", lifetime, List.of())
                 .join();
     }
 
@@ -398,11 +398,11 @@ class UserAdministrationTest extends SessionFixture {
                 .doesNotContain(ofBob);
 
         forwarded("alice").access().alterUser("alice", revoke).join();
-        assertThat(admin.access().tokens())
+        assertThat(admin.tokens().list())
                 .as("after a revocation by the demoted creator")
                 .contains(ofAlice);
         admin.access().alterUser("alice", revoke).join();
-        assertThat(admin.access().tokens()).contains(ofBob).doesNotContain(ofAlice);
+        assertThat(admin.tokens().list()).contains(ofBob).doesNotContain(ofAlice);
     }
 
     @Test
@@ -418,8 +418,8 @@ class UserAdministrationTest extends SessionFixture {
         Duration hour = Duration.ofHours(1);
         Session parent = signIn(token(admin, "admin", Optional.of(hour)));
         Session console = signIn(forwarded("admin")
-                .access()
-                .createToken(Optional.empty(), "console", Optional.of(hour), List.of(), true)
+                .tokens()
+                .create(Optional.empty(), "console", Optional.of(hour), List.of(), true)
                 .join());
 
         assertThat(token(parent, "admin", Optional.empty()).token().end()).contains(now.plus(hour));
@@ -460,14 +460,14 @@ class UserAdministrationTest extends SessionFixture {
         for (String text : List.of(secret, jwt)) {
             assertRefused(
                     Reason.TOKEN_NOT_FOUND,
-                    () -> admin.access().deleteToken("Bearer " + text).join());
+                    () -> admin.tokens().delete("Bearer " + text).join());
             BrokerException refusal = assertRefused(
                     Reason.USER_NOT_FOUND, () -> admin.access().deleteUser(text).join());
             assertThat(refusal.getMessage() + refusal.metadata()).doesNotContain(text);
         }
-        admin.access().deleteToken(secret).join();
+        admin.tokens().delete(secret).join();
 
-        assertThat(admin.access().tokens()).doesNotContain(leaked.token());
+        assertThat(admin.tokens().list()).doesNotContain(leaked.token());
         assertThat(auditEvents.toString()).doesNotContain(secret, jwt);
     }
 
@@ -509,7 +509,7 @@ class UserAdministrationTest extends SessionFixture {
 
         assertThat(readable(shop, topics)).containsExactly("shop-us-orders2", "shop-news");
 
-        admin.deleteTopic("shop-us-orders").join();
+        admin.topics().delete("shop-us-orders").join();
         assertThat(readable(shop, topics)).containsExactly(topics);
     }
 
@@ -523,9 +523,8 @@ class UserAdministrationTest extends SessionFixture {
                 RoleMapping.parse("dev=consumer")::rolesOf,
                 Operation.CONSUME,
                 Resource.topic(topic));
-        Session narrow = signIn(admin.access()
-                .createToken(
-                        Optional.empty(), "narrow", Optional.empty(), List.of(Permission.parse("publish topic:news")))
+        Session narrow = signIn(admin.tokens()
+                .create(Optional.empty(), "narrow", Optional.empty(), List.of(Permission.parse("publish topic:news")))
                 .join());
 
         assertThat(ofKim.apply("news").rule().orElseThrow().subject()).isEqualTo(Subject.role("consumer"));
@@ -650,7 +649,8 @@ class UserAdministrationTest extends SessionFixture {
         AccessAdministration access = admin.access();
         Subject kim = Subject.user("kim");
         access.createUser("kim", Optional.of("first secret"), Set.of("viewer")).join();
-        String id = access.createToken(Optional.of("kim"), "job", Optional.empty(), List.of())
+        String id = admin.tokens()
+                .create(Optional.of("kim"), "job", Optional.empty(), List.of())
                 .join()
                 .token()
                 .id();
