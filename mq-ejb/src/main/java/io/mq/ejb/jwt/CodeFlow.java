@@ -29,6 +29,7 @@ import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
+import io.mq.core.error.UntrustedText;
 import io.mq.core.session.auth.SignInProvider;
 import java.net.URI;
 import java.time.Duration;
@@ -157,7 +158,7 @@ final class CodeFlow implements SignInProvider {
                 : "%s (%s)".formatted(error.getDescription(), error.getCode());
         return BrokerException.of(
                 Reason.UNAUTHENTICATED,
-                "the identity provider refused: %s; sign in again".formatted(ProviderText.shown(text)));
+                "the identity provider refused: %s; sign in again".formatted(UntrustedText.printable(text)));
     }
 
     @Override

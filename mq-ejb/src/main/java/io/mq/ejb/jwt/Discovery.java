@@ -5,6 +5,7 @@ import com.nimbusds.jose.util.ResourceRetriever;
 import com.nimbusds.oauth2.sdk.ParseException;
 import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import io.mq.core.config.JwtSettings;
+import io.mq.core.error.UntrustedText;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -55,7 +56,7 @@ final class Discovery implements ResourceRetriever {
         OIDCProviderMetadata found = parse(http.retrieveResource(document).getContent());
         if (!found.getIssuer().getValue().equals(issuer)) {
             throw new IOException("the provider calls itself '%s', which must equal mq.access.jwt.issuer"
-                    .formatted(ProviderText.shown(found.getIssuer().getValue())));
+                    .formatted(UntrustedText.printable(found.getIssuer().getValue())));
         }
         for (URI endpoint : Arrays.asList(
                 found.getJWKSetURI(),
@@ -65,7 +66,7 @@ final class Discovery implements ResourceRetriever {
                 found.getEndSessionEndpointURI())) {
             if (endpoint != null && !isAcceptable(endpoint)) {
                 throw new IOException("the provider's endpoint %s is not an https URL"
-                        .formatted(ProviderText.shown(endpoint.toString())));
+                        .formatted(UntrustedText.printable(endpoint.toString())));
             }
         }
         metadata = Optional.of(found);
@@ -76,7 +77,7 @@ final class Discovery implements ResourceRetriever {
         try {
             return OIDCProviderMetadata.parse(json);
         } catch (ParseException | IllegalArgumentException e) {
-            throw new IOException("not an OpenID Connect configuration: " + ProviderText.shown(e.getMessage()), e);
+            throw new IOException("not an OpenID Connect configuration: " + UntrustedText.printable(e.getMessage()), e);
         }
     }
 

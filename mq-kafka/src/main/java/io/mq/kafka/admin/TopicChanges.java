@@ -3,6 +3,7 @@ package io.mq.kafka.admin;
 import io.mq.core.access.Operation;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.topic.Topics;
+import io.mq.core.error.UntrustedText;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.session.Authorizer;
@@ -118,7 +119,7 @@ final class TopicChanges {
             unsupported.log(
                     call,
                     "cannot create topic %s: %s"
-                            .formatted(ClientText.quoted(name), ClientText.printable(error.message())));
+                            .formatted(ClientText.quoted(name), UntrustedText.printable(error.message())));
         }
         return new CreatableTopicResult()
                 .setName(name)

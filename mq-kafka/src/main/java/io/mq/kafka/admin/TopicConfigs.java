@@ -4,12 +4,12 @@ import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_COMPACT;
 import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_DELETE;
 
 import io.mq.core.broker.topic.TopicDefaults;
+import io.mq.core.error.UntrustedText;
 import io.mq.core.message.Names;
 import io.mq.core.message.topic.CleanupPolicy;
 import io.mq.core.message.topic.KafkaTopicConfig;
 import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.message.topic.TopicSetting;
-import io.mq.kafka.api.ClientText;
 import io.mq.kafka.record.RecordSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -193,7 +193,7 @@ final class TopicConfigs {
         String ofVendors =
                 values.keySet().stream().filter(ConfigDefinitions::isOfVendor).collect(Collectors.joining(", "));
         if (!ofVendors.isEmpty()) {
-            warnings.add("other vendors' settings have no effect: " + ClientText.printable(ofVendors));
+            warnings.add("other vendors' settings have no effect: " + UntrustedText.printable(ofVendors));
         }
         TopicConfig change = TopicConfig.DEFAULTS;
         SortedMap<String, String> stored = new TreeMap<>();

@@ -48,8 +48,8 @@ public record AccessExplanation(boolean isAllowed, Optional<AccessRule> rule, Op
         Set<String> external = hasPassword ? Set.of() : providerRoles;
         Set<String> roles = new HashSet<>();
         external.forEach(role -> roles.addAll(mapping.apply(role)));
-        user.ifPresent(found -> roles.addAll(found.roles()));
-        AccessExplanation explanation = of(policy, new Caller(name, roles, List.of(), external), operation, resource);
+        Caller caller = new Caller(name, roles, List.of(), external).withRolesOf(user);
+        AccessExplanation explanation = of(policy, caller, operation, resource);
         if (hasPassword && !providerRoles.isEmpty()) {
             return explanation.noting("this user has a password, and so gets no roles from an identity provider");
         }

@@ -19,7 +19,7 @@ public final class Administrators {
     }
 
     public boolean include(User user) {
-        return include(new Caller(user.name(), user.roles(), List.of()), Optional.empty());
+        return include(Caller.of(user), Optional.empty());
     }
 
     /** @param account the mq user of the caller's name, which adds its roles */

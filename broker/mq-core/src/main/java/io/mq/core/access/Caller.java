@@ -1,6 +1,8 @@
 package io.mq.core.access;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -22,6 +24,18 @@ public record Caller(String name, Set<String> roles, List<Permission> limits, Se
 
     public Caller(String name, Set<String> roles, List<Permission> limits) {
         this(name, roles, limits, Set.of());
+    }
+
+    /** Returns a user of mq who has signed in with a password. */
+    public static Caller of(User user) {
+        return new Caller(user.name(), user.roles(), List.of());
+    }
+
+    /** Adds the roles of the mq user with the same name to a caller from a certificate or an identity provider. */
+    public Caller withRolesOf(Optional<User> account) {
+        Set<String> all = new HashSet<>(roles);
+        account.ifPresent(user -> all.addAll(user.roles()));
+        return new Caller(name, all, limits, denyOnlyRoles);
     }
 
     public boolean isKnown() {

@@ -6,7 +6,6 @@ import io.mq.core.access.Caller;
 import io.mq.core.command.Fields;
 import io.mq.core.message.Packer;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,16 +32,12 @@ public record Author(Optional<AccessEntry> credential, Optional<Caller> external
     /** Returns the author with its current roles, or empty if the command names no user. */
     Optional<Caller> caller(AccessPolicy policy) {
         if (credential.isEmpty()) {
-            return external.map(caller -> {
-                Set<String> roles = new HashSet<>(caller.roles());
-                policy.user(caller.name()).ifPresent(user -> roles.addAll(user.roles()));
-                return new Caller(caller.name(), roles, List.of(), caller.denyOnlyRoles());
-            });
+            return external.map(caller -> caller.withRolesOf(policy.user(caller.name())));
         }
         AccessEntry.Key key = credential.get().key();
         return key.type() == AccessEntry.Type.TOKEN
                 ? policy.token(key.name()).flatMap(policy::callerOf)
-                : policy.user(key.name()).map(user -> new Caller(user.name(), user.roles(), List.of()));
+                : policy.user(key.name()).map(Caller::of);
     }
 
     void pack(Packer out) {

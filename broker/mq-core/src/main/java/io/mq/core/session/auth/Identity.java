@@ -71,7 +71,7 @@ public sealed interface Identity {
 
         @Override
         public Optional<Caller> caller(AccessPolicy policy, Instant now) {
-            return policy.user(name).map(user -> new Caller(name, user.roles(), List.of()));
+            return policy.user(name).map(Caller::of);
         }
     }
 
@@ -82,7 +82,7 @@ public sealed interface Identity {
         public Optional<Caller> caller(AccessPolicy policy, Instant now) {
             return policy.user(name)
                     .filter(user -> user.passwordHash().equals(Optional.of(hash)))
-                    .map(user -> new Caller(name, user.roles(), List.of()));
+                    .map(Caller::of);
         }
     }
 
@@ -102,9 +102,9 @@ public sealed interface Identity {
 
         @Override
         public Optional<Caller> caller(AccessPolicy policy, Instant now) {
-            Set<String> roles = policy.user(name).map(User::roles).orElse(Set.of());
+            Optional<User> account = policy.user(name);
             return now.isBefore(end) && !policy.isDeleted(name)
-                    ? Optional.of(new Caller(name, roles, List.of()))
+                    ? Optional.of(new Caller(name, Set.of(), List.of()).withRolesOf(account))
                     : Optional.empty();
         }
     }
@@ -143,9 +143,7 @@ public sealed interface Identity {
             if (!now.isBefore(end) || account.flatMap(User::passwordHash).isPresent() || policy.isDeleted(name)) {
                 return Optional.empty();
             }
-            Set<String> all = new HashSet<>(roles);
-            account.ifPresent(user -> all.addAll(user.roles()));
-            return Optional.of(new Caller(name, all, List.of(), denyOnlyRoles));
+            return Optional.of(new Caller(name, roles, List.of(), denyOnlyRoles).withRolesOf(account));
         }
     }
 }
