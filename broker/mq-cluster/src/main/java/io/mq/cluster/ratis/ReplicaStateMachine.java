@@ -100,9 +100,6 @@ final class ReplicaStateMachine extends BaseStateMachine
     /** Whether this node is closing the log deliberately. */
     private volatile boolean isClosing;
 
-    /** Whether Ratis has closed the log because the other replicas do not consider this replica a voter. */
-    private volatile boolean isRejectedAsVoter;
-
     /** Whether a full disk has refused a write, after which Ratis writes nothing until the log is reopened. */
     private volatile boolean isOutOfSpace;
 
@@ -315,12 +312,9 @@ final class ReplicaStateMachine extends BaseStateMachine
         }
     }
 
-    /**
-     * Returns the failure that stopped Ratis from appending to this log, or empty if appends work or the log is
-     * closing.
-     */
+    /** Returns the failure that stopped Ratis from appending to this log, or empty if appends work. */
     Optional<Throwable> appendFailure() {
-        return isClosing ? Optional.empty() : Optional.ofNullable(appendFailure.get());
+        return Optional.ofNullable(appendFailure.get());
     }
 
     /** Fails the replica because its log cannot be reopened. */
@@ -352,6 +346,10 @@ final class ReplicaStateMachine extends BaseStateMachine
     /** Records that this node is closing the log deliberately. */
     void closing() {
         isClosing = true;
+    }
+
+    boolean isClosing() {
+        return isClosing;
     }
 
     @Override
@@ -497,16 +495,11 @@ final class ReplicaStateMachine extends BaseStateMachine
      */
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean isAll) {
-        isRejectedAsVoter = !isAll && !isClosing;
         context.events.changed();
         if (isAll && !isClosing) {
             context.replica.fail(
                     new IOException("Ratis has closed the shard's Raft log; see the Ratis log messages for the cause"));
         }
-    }
-
-    boolean isRejectedAsVoter() {
-        return isRejectedAsVoter;
     }
 
     @Override

@@ -84,11 +84,11 @@ public final class ShardReplica {
     }
 
     /**
-     * Returns whether the Raft log is open. Ratis closes it after a disk failure, or when the other replicas no longer
-     * count this replica as a member.
+     * Returns whether the Raft log is open. Ratis closes it when it fails to read or apply an entry, or when the other
+     * replicas no longer count this replica as a voter.
      */
-    public boolean isOpen() throws IOException {
-        return hasDivision() && !division().getInfo().getLifeCycleState().isClosingOrClosed();
+    public boolean isOpen() {
+        return hasDivision() && !isClosed();
     }
 
     /**
@@ -96,12 +96,14 @@ public final class ShardReplica {
      * {@link #isPromotionPending}, and is empty while the log {@linkplain #isOutOfSpace waits for space}.
      */
     public Optional<String> whyToReopen() {
+        // Read this first, because a failed write marks the state machine before it closes the log.
+        boolean isClosed = isClosed();
         ReplicaStateMachine stateMachine = node.log(shard).stateMachine();
         Optional<Throwable> appendsEnded = stateMachine.appendFailure();
-        if (isOutOfSpace() || node.log(shard).isReopening()) {
+        if (isOutOfSpace() || node.log(shard).isReopening() || stateMachine.isClosing()) {
             return Optional.empty();
-        } else if (stateMachine.isRejectedAsVoter()) {
-            return Optional.of("other replicas report that this replica is not a voter");
+        } else if (isClosed) {
+            return Optional.of("Ratis has closed it after an error, or because this replica is not a voter");
         } else if (appendsEnded.isPresent()) {
             return Optional.of("Ratis stopped appending after %s".formatted(appendsEnded.get()));
         } else if (stateMachine.installation().isAbandoned()) {
@@ -110,6 +112,14 @@ public final class ShardReplica {
             return Optional.of("the replica has become an observer");
         }
         return Optional.empty();
+    }
+
+    private boolean isClosed() {
+        try {
+            return division().getInfo().getLifeCycleState().isClosingOrClosed();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /**
@@ -175,7 +185,7 @@ public final class ShardReplica {
         RaftGroup group = RaftGroup.valueOf(node.group(shard));
         RatisLog log = node.log(shard);
         Path current = node.directory(shard).resolve("current");
-        boolean isUnverified = isOutOfSpace();
+        boolean isUnverified = isOutOfSpace() || isClosed();
         log.reopening();
         try {
             Deadlines.run("reopening the Raft log of shard " + shard, REOPEN_TIMEOUT, () -> {
@@ -186,7 +196,7 @@ public final class ShardReplica {
                             node.client(), server.getId(), node.nextCall(), group.getGroupId(), false, false)));
                 }
                 if (isUnverified) {
-                    // As after a crash, the last entries may be torn or not fsynced.
+                    // As after a crash, the last entries may be torn or not fsynced, and any entry may be damaged.
                     new LogFiles(new NioDisk()).prepareLog(current);
                 }
                 require(server.groupManagement(
