@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that users cannot escape a deny rule on a role from their identity provider by creating a credential. */
 class ProviderRolesTest extends SessionFixture {
-    private AccessAdministration signInThroughProvider() {
+    private Session signInThroughProvider() {
         user("kim", "consumer");
-        return forwarded(kim()).access();
+        return forwarded(kim());
     }
 
     private Identity kim() {
@@ -64,7 +64,7 @@ class ProviderRolesTest extends SessionFixture {
     }
 
     private String createToken() {
-        return forwarded(kim())
+        return signInThroughProvider()
                 .tokens()
                 .create(Optional.empty(), "job", Optional.empty(), List.of())
                 .join()
@@ -99,6 +99,7 @@ class ProviderRolesTest extends SessionFixture {
         assertRefused(
                 Reason.PERMISSION_DENIED,
                 () -> signInThroughProvider()
+                        .access()
                         .alterUser("kim", Optional.of("a long password"), Optional.empty())
                         .join());
     }
