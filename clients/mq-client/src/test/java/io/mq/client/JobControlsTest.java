@@ -196,15 +196,6 @@ class JobControlsTest extends WithRealBroker {
     }
 
     @Test
-    void idsAreRefusedBeforeTheUpgrade() throws IOException {
-        broker.restartBeforeUpgrade();
-
-        assertThatThrownBy(() -> producer.send(once("a")).join()).hasMessageContaining("upgrade");
-        assertThatThrownBy(() -> commit(once("a"))).hasMessageContaining("upgrade");
-        assertThat(stored(TOPIC)).isZero();
-    }
-
-    @Test
     void resumedWorkerTakesTheUrgentMessageFirst() {
         GroupInfo.Pause pause = admin.pauseGroup(GROUP, HOUR).join();
         admin.alterGroup(GROUP, GroupSettings.NONE.withRateLimit(500).withConcurrencyLimit(1))

@@ -6,7 +6,6 @@ import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.metrics.BrokerListener;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.LimitSettings;
 import io.mq.core.config.NodeSettings;
@@ -21,7 +20,6 @@ import io.mq.core.session.SessionConfig;
 import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.ExternalUsers;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.tls.NodeFiles;
 import io.mq.core.tls.NodeTls;
 import io.mq.grpc.GrpcServer;
@@ -48,15 +46,6 @@ public final class RealBroker {
 
     public void start() {
         start(Map.of());
-    }
-
-    /** Restarts as if mq 0.4.0 had written the data. */
-    void restartBeforeUpgrade() throws IOException {
-        stop();
-        checkpoints = new InMemoryCheckpointStore(
-                checkpoints.load().with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, (long)
-                        FeatureLevels.RELEASE_0_4)));
-        start();
     }
 
     void restartWithFullDisk() throws IOException {

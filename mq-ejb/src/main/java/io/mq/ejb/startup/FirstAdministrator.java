@@ -1,14 +1,12 @@
 package io.mq.ejb.startup;
 
 import io.mq.cluster.thread.ClusterThreads;
-import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessRule;
 import io.mq.core.access.Role;
 import io.mq.core.access.ScramVerifier;
 import io.mq.core.access.User;
 import io.mq.core.broker.AccessEntries;
 import io.mq.core.broker.Broker;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.access.EditAccessEntryCommand;
 import io.mq.core.command.access.EditAccessEntryCommand.Action;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
@@ -140,7 +138,7 @@ final class FirstAdministrator {
         var unused = broker.caughtUp()
                 .thenCompose(done -> broker.accessEntries().policy().users().isEmpty()
                                 && !broker.accessEntries().policy().isDeleted(user.name())
-                        ? storable().thenCompose(entry -> broker.accessEntries().put(entry, Expected.NOTHING))
+                        ? broker.accessEntries().put(user.toEntry(), Expected.NOTHING)
                         : CompletableFuture.completedFuture(false))
                 .thenAccept(isNew -> {
                     stored.complete(null);
@@ -154,18 +152,17 @@ final class FirstAdministrator {
     /** Stores the user, ends the sessions of a user of that name, and deletes the rules that would keep it out. */
     private CompletableFuture<Boolean> regainAccess() {
         AccessEntries entries = broker.accessEntries();
-        return storable()
-                .thenCompose(entry -> entries.caughtUp().thenCompose(done -> {
-                    EditAccessEntryCommand command =
-                            EditAccessEntryCommand.of(Action.REGAIN, entry).revokingTokens(revokesTokens);
-                    List<AccessRule> rules = command.against(entries.policy()).deleted().stream()
-                            .flatMap(key -> entries.policy().rule(key.name()).stream())
-                            .toList();
-                    return entries.edit(command).thenApply(isChanged -> {
-                        report(rules);
-                        return isChanged;
-                    });
-                }));
+        return entries.caughtUp().thenCompose(done -> {
+            EditAccessEntryCommand command =
+                    EditAccessEntryCommand.of(Action.REGAIN, user.toEntry()).revokingTokens(revokesTokens);
+            List<AccessRule> rules = command.against(entries.policy()).deleted().stream()
+                    .flatMap(key -> entries.policy().rule(key.name()).stream())
+                    .toList();
+            return entries.edit(command).thenApply(isChanged -> {
+                report(rules);
+                return isChanged;
+            });
+        });
     }
 
     private void report(List<AccessRule> deletedRules) {
@@ -182,18 +179,6 @@ final class FirstAdministrator {
                     tokens.size(),
                     String.join(", ", tokens.subList(0, Math.min(tokens.size(), TOKENS_LOGGED_MAX))));
         }
-    }
-
-    /**
-     * Returns the user in a form that the cluster can store. First raises the feature level if it is too low to support users, as it is for data written by
-     * an old version.
-     */
-    private CompletableFuture<AccessEntry> storable() {
-        CompletableFuture<?> ready = broker.status().featureLevel() < FeatureLevels.SECURITY
-                ? broker.cluster().upgrade()
-                : CompletableFuture.completedFuture(null);
-        return ready.thenApply(done -> broker.accessEntries().supportsScram() ? user : user.withoutScram())
-                .thenApply(User::toEntry);
     }
 
     private void delete() {

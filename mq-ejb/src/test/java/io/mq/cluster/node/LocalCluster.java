@@ -214,8 +214,8 @@ final class LocalCluster implements Closeable {
     }
 
     /** Makes a node appear to run either the first released version or the current version. */
-    void setOld(String nodeId, boolean isOld) {
-        network.setOld(nodeId, isOld);
+    void setKnownLevel(String nodeId, int level) {
+        network.setKnownLevel(nodeId, level);
     }
 
     /** Makes all nodes answer some requests as a version that does not know them would. */

@@ -4,10 +4,10 @@ import io.mq.cluster.peer.ClusterConfig;
 import io.mq.cluster.peer.NodeInfo;
 import io.mq.cluster.peer.NodeRequest;
 import io.mq.cluster.peer.Peers;
-import io.mq.core.command.FeatureLevels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +30,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
     /** Pairs of node ids in which the first node cannot see the second. */
     private final Set<List<String>> hidden = ConcurrentHashMap.newKeySet();
 
-    /** The nodes that appear to run the first released version. */
-    private final Set<String> old = ConcurrentHashMap.newKeySet();
+    /** The newest feature level of each node that appears to run an older release. */
+    private final Map<String, Integer> knownLevels = new ConcurrentHashMap<>();
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -51,7 +51,7 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         public List<NodeInfo> present() {
             return connected.stream()
                     .filter(each -> !hidden.contains(List.of(self.nodeId(), each.self.nodeId())))
-                    .map(each -> old.contains(each.self.nodeId()) ? ofTheFirstLevel(each.self) : each.self)
+                    .map(each -> withKnownLevel(each.self))
                     .toList();
         }
 
@@ -114,13 +114,9 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         notifyNodes();
     }
 
-    /** Makes a node appear to run either the first released version or the current version. */
-    void setOld(String nodeId, boolean isOld) {
-        if (isOld) {
-            old.add(nodeId);
-        } else {
-            old.remove(nodeId);
-        }
+    /** Makes a node appear to run the release with the given feature level. */
+    void setKnownLevel(String nodeId, int level) {
+        knownLevels.put(nodeId, level);
         notifyNodes();
     }
 
@@ -133,7 +129,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         return droppedProposals;
     }
 
-    private static NodeInfo ofTheFirstLevel(NodeInfo node) {
+    private NodeInfo withKnownLevel(NodeInfo node) {
+        int level = knownLevels.getOrDefault(node.nodeId(), node.knownLevel());
         return new NodeInfo(
                 node.addresses(),
                 node.peerId(),
@@ -144,8 +141,8 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
                 node.isDraining(),
                 node.isFit(),
                 node.shards(),
-                FeatureLevels.FIRST,
-                FeatureLevels.FIRST,
+                level,
+                Math.min(level, node.reachedLevel()),
                 node.masterKeys(),
                 node.kafka(),
                 node.replicationFactor(),

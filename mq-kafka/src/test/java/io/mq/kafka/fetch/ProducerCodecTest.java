@@ -14,11 +14,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.github.luben.zstd.Zstd;
 import io.mq.batch.RecordBatch;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.topic.CleanupPolicy;
 import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.message.topic.TopicSetting;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;
 import java.io.IOException;
@@ -274,18 +272,6 @@ class ProducerCodecTest {
         assertThat(records(fetch(client, stamped, 1)))
                 .extracting(Record::timestamp)
                 .containsExactly(time);
-    }
-
-    @Test
-    void unfinishedUpgradeStoresOnlyWhatTheOlderReleaseReads() throws IOException {
-        kafka.set("mq.upgrade-delay=1h")
-                .restartWith(image ->
-                        image.with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, (long) FeatureLevels.RELEASE_0_5)));
-        produce(kafka.connect(), topic, batch("gzip", 1));
-        kafka.broker().cluster().upgrade().join();
-        produce(kafka.connect(), topic, batch("gzip", 1));
-
-        assertThat(codecs(fetch(kafka.connect(), topic, 0))).containsExactly("none", "gzip");
     }
 
     @Test

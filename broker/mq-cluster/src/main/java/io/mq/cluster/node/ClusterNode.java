@@ -392,7 +392,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     /** The task reports only a hanging step. A failed one makes the node unready, because Raft may not be running. */
     private void step() {
         try {
-            boolean isStarted = status != null && isApplicationStarted.getAsBoolean();
+            boolean isStarted = status != null && status.hasCurrentLevel() && isApplicationStarted.getAsBoolean();
             maintenance.step(
                     isStarted && isStorageHealthy(), status == null ? FsyncLatency.NONE : status.fsyncLatency());
             if (status != null) {
@@ -571,6 +571,17 @@ public final class ClusterNode implements NodeMembership, Closeable {
     @Override
     public boolean isLevelSupportedByAll(int featureLevel) {
         return allNodesMatch(node -> node.knownLevel() >= featureLevel);
+    }
+
+    @Override
+    public int levelOfPresentNodes() {
+        Peers current = peers;
+        return current == null || current.unknown() > 0
+                ? 0
+                : current.present().stream()
+                        .mapToInt(NodeInfo::knownLevel)
+                        .min()
+                        .orElse(0);
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.mq.core.overview.Sampler;
 import io.mq.core.overview.Timeline;
 import io.mq.core.storage.directory.DataDirectory;
 import io.mq.core.task.Action;
+import io.mq.core.task.BackgroundTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -104,7 +105,16 @@ final class BrokerAssembly {
         connectShards();
         storage.startRepairs(membership.flatMap(NodeMembership::replicaSegments));
         if (membership.isEmpty()) {
-            catalog.encryption().enableAtStartup(catalog.levels());
+            catalog.levels().raiseAtStartup();
+            catalog.encryption().enableAtStartup();
+        } else {
+            BackgroundTask raise = shards.tasks().add("a new or old shard cannot be raised to a current feature level");
+            raise.repeat(
+                    threads.maintenance(),
+                    Duration.ofMillis(250),
+                    () -> storage.gates().stream()
+                            .filter(gate -> !gate.isOpen())
+                            .forEach(gate -> raise.start(gate, gate::step)));
         }
 
         startMaintenance();
@@ -203,7 +213,6 @@ final class BrokerAssembly {
         Connections connections = new Connections(
                 config.connections(),
                 shards,
-                catalog.levels(),
                 new Destinations(shards, catalog.topics(), consuming.groups(), consuming.starter()),
                 reading.delivery()::execute,
                 platform);
@@ -229,6 +238,7 @@ final class BrokerAssembly {
                 config,
                 node.directory(),
                 shards,
+                storage.gates(),
                 consuming.subscriptions(),
                 consuming.queues(),
                 storage.diskSpace(),

@@ -7,6 +7,7 @@ import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.repair.CorruptionReports;
 import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.broker.shard.DiskSpace;
+import io.mq.core.broker.shard.LevelGate;
 import io.mq.core.broker.shard.RecoverySummary;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.cluster.ClusterDescription;
@@ -49,6 +50,7 @@ public final class BrokerStatus {
     private final BrokerConfig config;
     private final DataDirectory directory;
     private final Shards shards;
+    private final List<LevelGate> gates;
     private final Subscriptions subscriptions;
     private final Queues queues;
     private final DiskSpace diskSpace;
@@ -75,6 +77,7 @@ public final class BrokerStatus {
             BrokerConfig config,
             DataDirectory directory,
             Shards shards,
+            List<LevelGate> gates,
             Subscriptions subscriptions,
             Queues queues,
             DiskSpace diskSpace,
@@ -88,6 +91,7 @@ public final class BrokerStatus {
         this.config = config;
         this.directory = directory;
         this.shards = shards;
+        this.gates = gates;
         this.subscriptions = subscriptions;
         this.queues = queues;
         this.diskSpace = diskSpace;
@@ -146,9 +150,15 @@ public final class BrokerStatus {
     public boolean isReady() {
         return isLive()
                 && !isClosing
+                && hasCurrentLevel()
                 && !encryptionMaintenance.isPending()
                 && !fsyncLatency().isHung()
                 && membership.map(NodeMembership::isReady).orElse(true);
+    }
+
+    /** Returns false until every shard of this node has passed its {@link LevelGate}. */
+    public boolean hasCurrentLevel() {
+        return gates.stream().allMatch(LevelGate::isOpen);
     }
 
     /** Runs all health checks. */
@@ -169,6 +179,10 @@ public final class BrokerStatus {
         corruptionReports.reports().forEach(report -> problems.add("stored messages are damaged: " + report));
         problems.addAll(encryption().problems());
         membership.ifPresent(node -> problems.addAll(node.problems()));
+        if (!hasCurrentLevel() && membership.orElseThrow().isReady()) {
+            problems.add(
+                    "a shard is new or has the data of an older release, and serves once its feature level is raised; if this lasts, stop the nodes that run mq 0.5.0 or older");
+        }
         problemSources.forEach(source -> problems.addAll(source.get()));
         return new BrokerHealth(isLive, isReady(), problems);
     }

@@ -8,7 +8,6 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Shredder;
 import io.mq.core.broker.topic.TopicPropagator;
 import io.mq.core.broker.topic.Topics;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.encryption.Keyring;
 import java.util.Optional;
 
@@ -39,16 +38,11 @@ record CatalogParts(
                 shards,
                 level -> membership.isEmpty() || membership.get().isLevelSupportedByAll(level),
                 config.upgradeDelay(),
-                // A node with a master key cannot encrypt until the SECURITY feature level is reached. Pass that level
-                // as required, so that the upgrader skips its usual delay. Otherwise messages would be stored
-                // unencrypted during the delay.
-                keyring.masterKeyId().isPresent() ? FeatureLevels.SECURITY : FeatureLevels.FIRST,
                 node.platform().nanoClock());
         Topics topics = new Topics(
                 shards,
                 propagator,
                 encryption,
-                levels,
                 config.limits(),
                 config.topicDefaults(),
                 config.segmentBytes(),

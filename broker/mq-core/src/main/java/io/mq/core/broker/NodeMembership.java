@@ -128,6 +128,9 @@ public interface NodeMembership {
      */
     boolean isLevelSupportedByAll(int featureLevel);
 
+    /** Returns the highest feature level that all running nodes support, or 0 while one of them is unidentified. */
+    int levelOfPresentNodes();
+
     /**
      * Returns whether all nodes have the given master key. Returns false while a node that has a replica is
      * unreachable.

@@ -4,7 +4,6 @@ import io.mq.core.broker.metrics.TrafficCounters;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.BrokerThreads;
 import io.mq.core.cluster.BrokerClock;
-import io.mq.core.cluster.Leadership;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.MemoryBudget;
@@ -72,11 +71,5 @@ record NodeResources(
 
     int shardCount() {
         return membership.map(NodeMembership::shards).orElse(1);
-    }
-
-    Leadership leadership(int shard) {
-        return membership
-                .map(nodeMembership -> nodeMembership.leadership(shard))
-                .orElse(platform.leadership());
     }
 }

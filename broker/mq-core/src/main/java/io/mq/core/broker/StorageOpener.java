@@ -9,6 +9,7 @@ import io.mq.core.broker.shard.BudgetedJournal;
 import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.FileJournalSource;
 import io.mq.core.broker.shard.JournalSource;
+import io.mq.core.broker.shard.LevelGate;
 import io.mq.core.broker.shard.MigratingJournalSource;
 import io.mq.core.broker.shard.RaftJournalSource;
 import io.mq.core.broker.shard.RecoveryMemory;
@@ -18,6 +19,7 @@ import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.shard.TransactionMemory;
 import io.mq.core.broker.tier.Tiering;
 import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.cluster.Leadership;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.journal.Journal;
@@ -52,6 +54,7 @@ final class StorageOpener {
 
     private final List<CheckpointStore> stores = new ArrayList<>();
     private final List<ShardData> recovered = new ArrayList<>();
+    private final List<LevelGate> gates = new ArrayList<>();
     private Optional<ObjectStore> objectStore = Optional.empty();
 
     /** Null until all shards have been recovered. */
@@ -86,6 +89,7 @@ final class StorageOpener {
         CorruptionReports corruptionReports = new CorruptionReports(shards);
         return new StorageParts(
                 shards,
+                List.copyOf(gates),
                 relays,
                 metadata,
                 transactionMemory,
@@ -192,13 +196,22 @@ final class StorageOpener {
             ShardData data = recovered.get(shard);
             Journal journal = new BudgetedJournal(
                     data.journal(), data.state(), node.account(Share.JOURNAL), metadata, transactionMemory);
-            opened.add(new Shard(shard, data, journal, node.leadership(shard), new Barriers(data.journal())));
+            opened.add(new Shard(shard, data, journal, leadership(shard, data), new Barriers(data.journal())));
         }
         return new Shards(
                 opened,
                 membership.isPresent(),
                 platform.nanoClock(),
                 node.memory().capacities());
+    }
+
+    private Leadership leadership(int shard, ShardData data) {
+        if (membership.isEmpty()) {
+            return platform.leadership();
+        }
+        gates.add(
+                new LevelGate(shard, data, membership.get().leadership(shard), membership.get()::levelOfPresentNodes));
+        return gates.get(shard);
     }
 
     private void openTiering(Shards shards) throws IOException {

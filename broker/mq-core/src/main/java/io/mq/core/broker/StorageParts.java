@@ -5,6 +5,7 @@ import io.mq.core.broker.repair.CorruptionReports;
 import io.mq.core.broker.repair.SegmentCopy;
 import io.mq.core.broker.repair.SegmentRepairer;
 import io.mq.core.broker.shard.DiskSpace;
+import io.mq.core.broker.shard.LevelGate;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.shard.TransactionMemory;
@@ -20,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 /** The recovered shards, and the components that look after their files. {@link StorageOpener} creates them. */
 record StorageParts(
         Shards shards,
+        List<LevelGate> gates,
         List<StateChangeRelay> relays,
         MetadataMemory metadata,
         TransactionMemory transactionMemory,

@@ -33,7 +33,7 @@ public enum CommandType {
      * Allowed at the first feature level, although it was introduced only with {@link FeatureLevels#LEVELS}. A shard
      * needs this command to get from the first level to any other.
      */
-    RAISE_LEVEL(19, FeatureLevels.FIRST, Proposer.LEADER),
+    RAISE_LEVEL(19, FeatureLevels.FIRST, Proposer.ANY_NODE),
     PUT_ACCESS_ENTRY(20, FeatureLevels.SECURITY, Proposer.ANY_NODE),
     DELETE_ACCESS_ENTRY(21, FeatureLevels.SECURITY, Proposer.ANY_NODE),
     /** Stores an access entry that is too large for the checkpoint schema of mq 0.3.0. */

@@ -43,6 +43,9 @@ public final class FeatureLevels {
     /** Adds the formats and rules of mq 0.7.0. Not released yet, so new commands and settings belong here. */
     public static final int RELEASE_0_7 = 11;
 
+    /** The previous release's level, which is written during a rolling upgrade. A shard below it accepts only the raise. */
+    public static final int OLDEST_WRITTEN = RELEASE_0_6;
+
     /** The highest level that this version of mq supports. */
     public static final int NEWEST = RELEASE_0_7;
 

@@ -26,6 +26,10 @@ public final class JournalErrors {
                         .formatted(level));
     }
 
+    static BrokerException notRaised() {
+        return BrokerException.notLeading("this node's replica of the shard is not up to date yet; retry");
+    }
+
     static BrokerException busy(long queuedBytes) {
         return BrokerException.of(
                         Reason.BROKER_BUSY,

@@ -1,7 +1,9 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.StateMachine;
 import io.mq.core.command.codec.CommandCodec;
 import io.mq.core.error.Deadlines;
@@ -86,15 +88,16 @@ public abstract class QueuedJournal implements Journal {
 
     @Override
     public final <R> CompletableFuture<R> submit(Command<R> command, int size) {
-        int level = levelOf(command);
-        return level <= stateMachine.featureLevel()
+        int level = stateMachine.featureLevel();
+        if (level < FeatureLevels.OLDEST_WRITTEN) {
+            return command instanceof RaiseLevelCommand
+                    ? queue.submit(command, size)
+                    : CompletableFuture.failedFuture(JournalErrors.notRaised());
+        }
+        int required = command.requiredLevel();
+        return required <= level
                 ? queue.submit(command, size)
-                : CompletableFuture.failedFuture(JournalErrors.tooNew(level));
-    }
-
-    /** Returns the minimum {@linkplain io.mq.core.command.FeatureLevels feature level} required to journal a command. */
-    int levelOf(Command<?> command) {
-        return command.requiredLevel();
+                : CompletableFuture.failedFuture(JournalErrors.tooNew(required));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.BrokerException;
@@ -32,12 +31,6 @@ import java.util.function.Supplier;
 public final class RaftJournal extends QueuedJournal {
 
     private static final Logger LOG = System.getLogger(RaftJournal.class.getName());
-
-    /**
-     * The maximum command size at feature level 1. Nodes at that level shut down their Raft log if an entry exceeds 16
-     * MiB.
-     */
-    private static final int FIRST_LEVEL_BYTES_MAX = (16 << 20) - (1 << 10);
 
     private final RaftJournalConfig config;
     private final JournalListener listener;
@@ -90,12 +83,6 @@ public final class RaftJournal extends QueuedJournal {
         journal.log = opener.open(journal.new Applier());
         journal.startThread();
         return journal;
-    }
-
-    @Override
-    int levelOf(Command<?> command) {
-        int level = super.levelOf(command);
-        return command.sizeInBytes() > FIRST_LEVEL_BYTES_MAX ? Math.max(level, FeatureLevels.LEVELS) : level;
     }
 
     // Methods that run on the proposer thread.

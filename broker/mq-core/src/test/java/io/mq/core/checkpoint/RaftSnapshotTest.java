@@ -116,6 +116,7 @@ class RaftSnapshotTest {
         sender = new Node(log);
         receiver = new Node(log);
         sender.member.lead();
+        commit(new RaiseLevelCommand(FeatureLevels.NEWEST));
         topic = create("t");
         publish("m", 60);
         sender.fixture.data().checkpoint();
@@ -166,11 +167,6 @@ class RaftSnapshotTest {
     @Test
     void snapshotIncludesScheduledMessages() throws IOException {
         PartitionId side = topic.partition(0).side(SideLogKind.DAY);
-        sender.fixture
-                .data()
-                .journal()
-                .submit(new RaiseLevelCommand(FeatureLevels.NEWEST))
-                .join();
         sender.fixture
                 .data()
                 .journal()
@@ -321,11 +317,6 @@ class RaftSnapshotTest {
     }
 
     private List<TieredSegment> evictCompleteSegments() throws IOException {
-        sender.fixture
-                .data()
-                .journal()
-                .submit(new RaiseLevelCommand(FeatureLevels.NEWEST))
-                .join();
         LogTier tier = sender.fixture.log(topic.partition(0)).tier();
         for (LogTier.Pending file : tier.pending()) {
             TieredSegment row = new TieredSegment(
@@ -620,7 +611,6 @@ class RaftSnapshotTest {
     }
 
     private TieredSegment tierFirstSegment() throws IOException {
-        commit(new RaiseLevelCommand(FeatureLevels.NEWEST));
         LogTier.Pending file =
                 sender.fixture.log(topic.partition(0)).tier().pending().get(0);
         TieredSegment row = new TieredSegment(topic.partition(0), 0, file.endOffset(), file.bytes(), 0, 0, false, 0);
@@ -720,7 +710,6 @@ class RaftSnapshotTest {
     void emptyActiveSegmentIsStillRepairedAfterAnErasure() throws IOException {
         commit(new AdvanceLogStartCommand(topic.partition(0), 60));
         miss(0);
-        commit(new RaiseLevelCommand(FeatureLevels.NEWEST));
         eraseAndAbandon();
         publish("later", 1);
         miss(0);

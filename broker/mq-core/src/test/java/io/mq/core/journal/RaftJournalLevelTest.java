@@ -4,7 +4,7 @@ import static io.mq.core.journal.JournalContract.refusal;
 import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mq.core.command.Command;
+import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.Reason;
@@ -26,17 +26,16 @@ class RaftJournalLevelTest {
     }
 
     @Test
-    void commandOver16MiBIsRejectedUntilTheFeatureLevelIsRaised() throws IOException {
-        Command<Boolean> large = command("x".repeat(16 << 20));
+    void shardOfAnOlderReleaseRefusesCommandsWithARetryableError() throws IOException {
         try (RaftJournal journal =
                 RaftJournal.open(CONFIG, LogPosition.START, machine, JournalListener.NONE, this::join, Thread::new)) {
             log.lead();
-            machine.setFeatureLevel(FeatureLevels.FIRST);
-            assertThat(refusal(journal.submit(large)).reason()).isEqualTo(Reason.UPGRADE_UNFINISHED);
-            assertThat(journal.submit(command("small"))).succeedsWithin(SOON);
+            machine.setFeatureLevel(FeatureLevels.OLDEST_WRITTEN - 1);
+            assertThat(refusal(journal.submit(command("early"))).reason()).isEqualTo(Reason.NOT_LEADER);
+            assertThat(refusal(journal.submit(new BarrierCommand())).reason()).isEqualTo(Reason.NOT_LEADER);
 
-            machine.setFeatureLevel(FeatureLevels.LEVELS);
-            assertThat(journal.submit(large)).succeedsWithin(SOON);
+            machine.setFeatureLevel(FeatureLevels.OLDEST_WRITTEN);
+            assertThat(journal.submit(command("late"))).succeedsWithin(SOON);
         }
     }
 }

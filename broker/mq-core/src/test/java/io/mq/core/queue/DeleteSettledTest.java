@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Records;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.file.LiveFiles;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.Due;
@@ -120,20 +119,6 @@ class DeleteSettledTest extends QueueFixture {
 
         fixture.broker().groups().commit("audit", TOPIC, 0, 4, "").join();
         await().until(() -> logStart(TOPIC) == 5);
-    }
-
-    @Test
-    void filteredMessagesStayUntilTheUpgrade() throws IOException {
-        fixture.restartAtLevel(FeatureLevels.RELEASE_0_4);
-        filterLogGroup("key = 'rare'");
-        publishKilobytes(2);
-        fixture.broker().groups().commit("audit", TOPIC, 0, 1, "").join();
-        awaitNoLag();
-        deleteSettled(TOPIC, false);
-        assertStartSettlesAt(1);
-
-        fixture.broker().cluster().upgrade().join();
-        await().until(() -> logStart(TOPIC) == 2);
     }
 
     @Test

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.memory.MemoryAccount;
@@ -249,19 +248,6 @@ class LeasePipelineTest extends GatedQueueFixture {
         fixture.passNanoTime(Duration.ofSeconds(1));
 
         assertFirstAttempts(consumer, "written");
-    }
-
-    @Test
-    void leaseWaitsForItsAppendDuringARollingUpgrade() throws IOException {
-        fixture.restartAtLevel(FeatureLevels.RELEASE_0_5);
-        Consumer consumer = join(Selection.PLAIN, UNLIMITED, 10);
-        closeGate();
-        send(record("a"));
-        openGate();
-
-        // The monotonic clock is frozen, so the backoff after a refused command would never end.
-        assertFirstAttempts(consumer, "a");
-        assertThat(leasedWithAppend).hasValue(0);
     }
 
     private Consumer withTwoWaitingLeases(Selection selection) {

@@ -151,17 +151,6 @@ class LeasesTest extends QueueFixture {
     }
 
     @Test
-    void nothingIsExtendedOrRevivedBelowFeatureLevel10() throws IOException {
-
-        fixture.restartAtLevel(9);
-        List<LeasedMessage> job = receive(1);
-        restartAfter(600);
-
-        awaitCount(DeliveryState.READY, 1);
-        assertThat(renews(job)).isFalse();
-    }
-
-    @Test
     void neitherRenewalsNorRestartsPassTheTimeLimit() throws IOException {
         set(GroupSetting.TIME_LIMIT, Duration.ofSeconds(40));
         set(GroupSetting.MAX_ATTEMPTS, 2);

@@ -9,7 +9,6 @@ import io.mq.batch.Priority;
 import io.mq.batch.Record;
 import io.mq.batch.Record.Header;
 import io.mq.core.broker.group.SeekRequest;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.message.DeliveryState;
 import io.mq.core.message.topic.TopicConfig;
@@ -219,14 +218,5 @@ class PriorityTest extends QueueFixture {
                 .join();
 
         assertThat(processAll()).hasSize(BACKLOG + 2).startsWith("urgent", "m0");
-    }
-
-    @Test
-    void shardOfAnOlderReleaseOrdersWhatItHasReadAhead() throws IOException {
-        fixture.restartAtLevel(FeatureLevels.RELEASE_0_4);
-        publish(at(1, record("low")), at(5, record("high")));
-        publishUrgentBehindBacklog();
-
-        assertThat(processAll()).hasSize(BACKLOG + 4).startsWith("high", "m0");
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.DeliveryState;
@@ -190,25 +189,5 @@ class StateMemoryTest extends QueueFixture {
         assertThat(explain(0).deadLetter()).isEmpty();
         background.release(background.limit());
         await().until(() -> explain(0).deadLetter().isPresent());
-    }
-
-    @Test
-    void pauseCausedByLeasedHotKeyIsReportedUntilTheUpgradeIsFinished() throws IOException {
-        fixture.set("mq.queues.state-bytes-max", "40MiB").restartAtLevel(FeatureLevels.RELEASE_0_5);
-        publish(12_001, i -> record(i == 12_000 ? "other" : "hot", "m"));
-        assertThat(receive(1)).hasSize(1);
-
-        await().atMost(MANY_STEPS)
-                .untilAsserted(() -> assertThat(statistics().pauses())
-                        .singleElement()
-                        .asString()
-                        .contains(
-                                "are blocked by earlier messages with the same key",
-                                "a finished upgrade",
-                                "settle the leased messages"));
-        assertThat(statistics().pausedPartitions()).isOne();
-        assertThat(explain(12_000).text()).contains(statistics().pauses().get(0));
-        assertThat(fixture.broker().groups().describe(GROUP).problems())
-                .containsAll(statistics().pauses());
     }
 }

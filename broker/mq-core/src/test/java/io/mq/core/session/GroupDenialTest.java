@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Subject;
 import io.mq.core.broker.connection.ClaimRequest;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
 import io.mq.core.message.group.GroupChange;
@@ -152,17 +151,5 @@ class GroupDenialTest extends SessionFixture {
                 () -> admin.tokens()
                         .create(Optional.empty(), "job", Optional.empty(), List.of(Permission.parse("alter group:w")))
                         .join());
-    }
-
-    @Test
-    void onlyTheNewRuleWaitsForTheUpgrade() throws IOException {
-        fixture.restartAtLevel(FeatureLevels.RELEASE_0_5);
-        openSessions();
-
-        assertRefused(Reason.UPGRADE_UNFINISHED, () -> addRule(false, "alter group:w"));
-        assertRefused(Reason.UPGRADE_UNFINISHED, () -> addRule(false, "all,alter group:w"));
-        addRule(false, "alter topic:news");
-        addRule(false, "consume,describe,delete,seek group:w");
-        assertThat(admin.access().rules()).map(Object::toString).contains("deny user:kim all group:w");
     }
 }

@@ -8,7 +8,6 @@ import io.mq.core.access.Operation;
 import io.mq.core.access.Permission;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.Subject;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.Reason;
 import io.mq.core.session.auth.Credentials;
 import io.mq.core.session.auth.ForwardedCaller;
@@ -102,20 +101,5 @@ class ProviderRolesTest extends SessionFixture {
                         .access()
                         .alterUser("kim", Optional.of("a long password"), Optional.empty())
                         .join());
-    }
-
-    @Test
-    void tokenOfADeniedRoleWaitsForTheUpgrade() throws IOException {
-        fixture.restartAtLevel(FeatureLevels.RELEASE_0_4);
-        openSessions();
-        createToken();
-        assertThat(admin.tokens().list())
-                .allMatch(token -> token.providerRoles().isEmpty());
-
-        addRule(false, "consume topic:payroll");
-        assertRefused(Reason.PERMISSION_DENIED, this::createToken);
-
-        fixture.broker().cluster().upgrade().join();
-        assertThat(createToken()).isNotEmpty();
     }
 }

@@ -8,7 +8,6 @@ import io.mq.batch.Records;
 import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.broker.group.SeekRequest;
 import io.mq.core.broker.publish.PublishRequest;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
@@ -123,15 +122,6 @@ class RefusedCallsTest extends SessionFixture {
         deny("kim", "delete group:*");
 
         assertUnchanged(Reason.PERMISSION_DENIED, () -> move(Kind.DURABLE_SUBSCRIPTION, "wide", ""));
-    }
-
-    @Test
-    void moveThatNeedsANewerFeatureLevelChangesNothing() throws IOException {
-        fixture.restartAtLevel(FeatureLevels.RELEASE_0_4);
-        Kind kind = Kind.DURABLE_SUBSCRIPTION;
-        ClaimRequest unlimitedAttempts = ClaimRequest.of(CONNECTION, ++lastId, kind, kind.name(), "wide", "", -1);
-
-        assertUnchanged(Reason.UPGRADE_UNFINISHED, () -> kim.connections().acquire(unlimitedAttempts));
     }
 
     @TestFactory

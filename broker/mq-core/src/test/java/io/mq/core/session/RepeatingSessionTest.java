@@ -19,7 +19,6 @@ import io.mq.core.broker.schedule.ScheduleDescription;
 import io.mq.core.broker.schedule.ScheduleRequest;
 import io.mq.core.broker.schedule.ScheduleStatistics;
 import io.mq.core.broker.topic.Page;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
@@ -292,15 +291,11 @@ class RepeatingSessionTest extends SessionFixture {
     }
 
     @Test
-    void sessionIsShortAndNeedsItsOwnersPasswordAndAFinishedUpgrade() throws IOException {
+    void sessionIsShortAndNeedsItsOwnersPassword() {
         user("ann");
         assertRefused(Reason.INVALID_FIELD, () -> consoleToken(admin, "admin", 12, true));
         assertRefused(Reason.INVALID_FIELD, () -> consoleToken(forwarded("admin"), "ann", 12, true));
         assertRefused(Reason.INVALID_FIELD, () -> consoleToken(forwarded("ann"), "ann", 13, true));
-
-        fixture.restartAtLevel(FeatureLevels.RELEASE_0_5);
-        openSessions();
-        assertThat(consoleToken(forwarded("ann"), "ann", 12, true).isSession()).isFalse();
     }
 
     private static AccessToken consoleToken(Session caller, String owner, int hours, boolean isSession) {

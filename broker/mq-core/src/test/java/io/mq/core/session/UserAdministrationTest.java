@@ -98,10 +98,9 @@ class UserAdministrationTest extends SessionFixture {
                 Reason.USER_NOT_FOUND, () -> admin.access().forgetUser("kim").join());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevels.RELEASE_0_4, FeatureLevels.RELEASE_0_6})
-    void deletionLeavesDenyRulesUntilAnUpgradeHasFinished(int level) throws IOException {
-        restartAtLevel(level);
+    @Test
+    void deletionLeavesDenyRulesUntilAnUpgradeHasFinished() throws IOException {
+        restartAtLevel(FeatureLevels.RELEASE_0_6);
         addUser("kim").join();
 
         admin.access().deleteUser("kim").join();

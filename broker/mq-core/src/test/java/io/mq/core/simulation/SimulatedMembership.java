@@ -9,6 +9,7 @@ import io.mq.core.cluster.ClusterOperations;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.cluster.Leadership;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.Disk;
 import io.mq.core.journal.RaftLog;
@@ -132,6 +133,11 @@ final class SimulatedMembership implements NodeMembership {
     @Override
     public boolean isLevelSupportedByAll(int featureLevel) {
         return true;
+    }
+
+    @Override
+    public int levelOfPresentNodes() {
+        return FeatureLevels.NEWEST;
     }
 
     @Override

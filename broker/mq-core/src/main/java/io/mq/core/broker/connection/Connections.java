@@ -1,7 +1,6 @@
 package io.mq.core.broker.connection;
 
 import io.mq.core.broker.shard.BrokerPlatform;
-import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.connection.OpenConnectionCommand;
 import io.mq.core.command.connection.ReleaseClaimCommand;
@@ -61,7 +60,6 @@ public final class Connections {
     private final Shards shards;
     private final BackgroundTask task;
     private final ConnectionRecords records;
-    private final FeatureLevelUpgrader levels;
     private final Destinations destinations;
     private final Ownership ownership;
     private final ClaimOperations claims;
@@ -81,17 +79,11 @@ public final class Connections {
     private CompletableFuture<Void> cleanup = Destinations.done();
 
     public Connections(
-            Config config,
-            Shards shards,
-            FeatureLevelUpgrader levels,
-            Destinations destinations,
-            Executor executor,
-            BrokerPlatform platform) {
+            Config config, Shards shards, Destinations destinations, Executor executor, BrokerPlatform platform) {
         this.config = config;
         this.shards = shards;
         this.task = shards.tasks().add("the cleanup after ended connections fails");
         this.records = shards.catalog().state().connections();
-        this.levels = levels;
         this.destinations = destinations;
         this.ownership = new Ownership(records);
         this.claims = new ClaimOperations(shards, destinations, ownership, executor, platform.random());
@@ -132,9 +124,7 @@ public final class Connections {
         records.findRecord(id)
                 .filter(record -> record.name().equals(user))
                 .ifPresent(record -> expireAfter(id, record.epoch(), config.timeout));
-        return levels.raiseIfNew()
-                .thenCompose(
-                        raised -> shards.catalog().journal().submit(new OpenConnectionCommand(id, user, isResume)));
+        return shards.catalog().journal().submit(new OpenConnectionCommand(id, user, isResume));
     }
 
     /** @throws BrokerException if the stream must end. The client then resumes the record, or learns that it is lost. */

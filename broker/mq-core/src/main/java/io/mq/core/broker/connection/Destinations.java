@@ -116,15 +116,11 @@ public final class Destinations {
             return done();
         }
         topics.validateCreation(name, 1, TopicConfig.DEFAULTS);
-        // A new cluster raises its feature level when it is first asked for a setting.
-        return topics.supports(TopicSetting.DESTINATION)
-                .thenRun(() -> DryRun.check(shards, run -> {
-                    run.createQueueTopic(name);
-                    checkGroup(name, settingsOf(name, settings), run);
-                }))
-                .thenCompose(fits -> state.hasGroup(name)
-                        ? groups.configurer().requireQueue(name).thenAccept(unchanged -> {})
-                        : done());
+        DryRun.check(shards, run -> {
+            run.createQueueTopic(name);
+            checkGroup(name, settingsOf(name, settings), run);
+        });
+        return state.hasGroup(name) ? groups.configurer().requireQueue(name).thenAccept(unchanged -> {}) : done();
     }
 
     /** Throws if the claim or the group of a new durable subscription would be refused, even once the old one is gone. */
@@ -165,10 +161,9 @@ public final class Destinations {
 
     /** Also succeeds if a concurrent request creates the topic with other settings. */
     private CompletableFuture<Void> createFor(Requester requester, String name, DestinationName destination) {
-        return topics.supports(TopicSetting.DESTINATION)
-                .thenApply(isSupported -> Optional.of(destination.toString())
-                        .filter(text -> isSupported && !destination.unescaped().isEmpty()))
-                .thenCompose(recorded -> createTopic(requester, name, destination.isQueue(), recorded))
+        Optional<String> recorded = Optional.of(destination.toString())
+                .filter(text -> !destination.unescaped().isEmpty());
+        return createTopic(requester, name, destination.isQueue(), recorded)
                 .exceptionallyCompose(failure -> Failures.hasReason(failure, Reason.TOPIC_EXISTS)
                         ? shards.caughtUp()
                         : CompletableFuture.failedFuture(failure));

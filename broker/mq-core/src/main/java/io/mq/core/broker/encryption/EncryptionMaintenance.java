@@ -1,10 +1,8 @@
 package io.mq.core.broker.encryption;
 
 import io.mq.batch.RecordBatch;
-import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.PaddingCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
@@ -119,7 +117,7 @@ public final class EncryptionMaintenance {
             return;
         }
         for (Shard shard : shards.all()) {
-            if (shard.leadership().isLeading() && shard.state().featureLevel() >= FeatureLevels.SECURITY) {
+            if (shard.leadership().isLeading()) {
                 task.attempt("shard " + shard.number(), () -> {
                     maintainKeys(shard, wanted.get());
                     encryptPrepared(shard);
@@ -313,16 +311,13 @@ public final class EncryptionMaintenance {
      *
      * @throws StartupException if the change cannot be journaled, because messages would then be stored unencrypted
      */
-    public void enableAtStartup(FeatureLevelUpgrader levels) {
+    public void enableAtStartup() {
         Shard shard = shards.catalog();
         Optional<Long> wanted = targetMasterKey();
         if (wanted.isEmpty() || shard.state().keys().masterKeyId().equals(wanted)) {
             return;
         }
         try {
-            if (!shard.hasLevel(FeatureLevels.SECURITY)) {
-                levels.raise().join();
-            }
             switchMasterKey(shard, wanted.get()).join();
         } catch (CompletionException e) {
             throw new StartupException(

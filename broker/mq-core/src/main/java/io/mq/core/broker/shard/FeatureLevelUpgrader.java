@@ -2,21 +2,27 @@ package io.mq.core.broker.shard;
 
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.error.Failures;
+import io.mq.core.error.Reason;
+import io.mq.core.error.StartupException;
+import io.mq.core.error.StartupFailure;
+import io.mq.core.journal.Journal;
 import io.mq.core.task.BackgroundTask;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 
 /**
  * Finishes an upgrade by raising the feature level (the version of the stored formats) of the shards that this node
  * leads. The level is raised once all nodes have supported the newest level for {@code mq.upgrade-delay}. Until then,
- * the previous mq version can still read all data, so any node can be rolled back.
+ * the previous mq version can still read all data, so any node can be rolled back. Older data is raised without
+ * this wait, by {@link #raiseAtStartup} or a {@link LevelGate}.
  */
 public final class FeatureLevelUpgrader {
 
@@ -29,7 +35,6 @@ public final class FeatureLevelUpgrader {
     private final BackgroundTask task;
     private final IntPredicate isSupportedByAll;
     private final Duration delay;
-    private final int requiredLevel;
     private final LongSupplier nanoClock;
 
     /**
@@ -40,16 +45,13 @@ public final class FeatureLevelUpgrader {
 
     /**
      * @param isSupportedByAll tests whether every node with a replica is reachable and supports a level
-     * @param delay how long all nodes must support a level before it is raised; ignored while no data is stored
-     * @param requiredLevel the level that this node's settings need; a shard below it is raised without the delay
+     * @param delay how long all nodes must support a level before it is raised
      */
-    public FeatureLevelUpgrader(
-            Shards shards, IntPredicate isSupportedByAll, Duration delay, int requiredLevel, LongSupplier nanoClock) {
+    public FeatureLevelUpgrader(Shards shards, IntPredicate isSupportedByAll, Duration delay, LongSupplier nanoClock) {
         this.shards = shards;
         this.task = shards.tasks().add("the feature level cannot be raised");
         this.isSupportedByAll = isSupportedByAll;
         this.delay = delay;
-        this.requiredLevel = requiredLevel;
         this.nanoClock = nanoClock;
     }
 
@@ -76,56 +78,47 @@ public final class FeatureLevelUpgrader {
             }
             long now = nanoClock.getAsLong();
             long since = supportedSince.computeIfAbsent(shard.number(), number -> now);
-            if (now - since >= delay.toNanos()
-                    || !shard.hasLevel(requiredLevel)
-                    || shards.catalog().state().isNew()
-                    || shards.catalog().hasLevel(FeatureLevels.NEWEST)) {
-                task.start("shard " + shard.number(), () -> raise(shard));
+            if (now - since >= delay.toNanos() || shards.catalog().hasLevel(FeatureLevels.NEWEST)) {
+                task.start(
+                        "shard " + shard.number(), () -> raise(shard.number(), shard.journal(), FeatureLevels.NEWEST));
             }
         }
         task.endRun();
     }
 
     /**
-     * Raises the feature level without the upgrade delay if the cluster has never had a topic. Called before a topic is
-     * created, which is the last chance to skip the delay. The periodic {@link #step} does the same, but may not have
-     * run yet. The returned future never fails.
+     * Raises data that is older than the previous release's, and waits. Only for a node that is not in a cluster.
+     *
+     * @throws StartupException if the change cannot be journaled
      */
-    public CompletableFuture<Void> raiseIfNew() {
-        Shard catalog = shards.catalog();
-        boolean isLeading = catalog.leadership().isLeading();
-        if (!catalog.state().isNew() || shards.haveLevel(FeatureLevels.NEWEST) || (!isLeading && shards.count() == 1)) {
-            return CompletableFuture.completedFuture(null);
+    public void raiseAtStartup() {
+        if (shards.haveLevel(FeatureLevels.OLDEST_WRITTEN)) {
+            return;
         }
-        // With several shards, followers create topics too. A follower's catalog may look new only because it lags.
-        CompletableFuture<Void> caughtUp =
-                isLeading ? CompletableFuture.completedFuture(null) : shards.caughtUp(List.of(catalog));
-        return caughtUp.thenCompose(done -> raiseAllIfNew()).exceptionally(failure -> null);
-    }
-
-    private CompletableFuture<Void> raiseAllIfNew() {
-        boolean isDue = shards.catalog().state().isNew() && isSupportedByAll.test(FeatureLevels.NEWEST);
-        return CompletableFuture.allOf(shards.all().stream()
-                .filter(shard -> isDue && !shard.hasLevel(FeatureLevels.NEWEST))
-                .map(FeatureLevelUpgrader::raise)
-                .toArray(CompletableFuture[]::new));
+        try {
+            raise().join();
+        } catch (CompletionException e) {
+            throw new StartupException(
+                    Failures.hasReason(e, Reason.DISK_FULL)
+                            ? StartupFailure.DISK_FULL
+                            : StartupFailure.DATA_DIRECTORY_UNUSABLE,
+                    "cannot upgrade the data of an older release: "
+                            + Failures.cause(e).getMessage(),
+                    e);
+        }
     }
 
     /** Raises the feature level immediately. Only for a node that is not in a cluster. */
-    public CompletableFuture<Integer> raise() {
-        return raise(shards.catalog());
+    public CompletableFuture<Void> raise() {
+        return raise(0, shards.catalog().journal(), FeatureLevels.NEWEST);
     }
 
-    private static CompletableFuture<Integer> raise(Shard shard) {
-        return shard.journal()
-                .submit(new RaiseLevelCommand(FeatureLevels.NEWEST))
-                .thenApply(level -> {
-                    LOG.log(
-                            Level.INFO,
-                            "Shard {0} has feature level {1}: versions of mq that do not support this level can no longer be started with this data",
-                            shard.number(),
-                            level);
-                    return level;
-                });
+    static CompletableFuture<Void> raise(int shard, Journal journal, int level) {
+        return journal.submit(new RaiseLevelCommand(level))
+                .thenAccept(reached -> LOG.log(
+                        Level.INFO,
+                        "Shard {0} has feature level {1}: versions of mq that do not support this level can no longer be started with this data",
+                        shard,
+                        reached));
     }
 }

@@ -2,7 +2,6 @@ package io.mq.core.broker.topic;
 
 import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.encryption.EncryptionMaintenance;
-import io.mq.core.broker.shard.FeatureLevelUpgrader;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
@@ -54,7 +53,6 @@ public final class Topics {
     private final Journal journal;
     private final TopicPropagator propagator;
     private final EncryptionMaintenance encryption;
-    private final FeatureLevelUpgrader levels;
     private final Limits limits;
     private final TopicDefaults defaults;
     private final int segmentBytes;
@@ -73,7 +71,6 @@ public final class Topics {
             Shards shards,
             TopicPropagator propagator,
             EncryptionMaintenance encryption,
-            FeatureLevelUpgrader levels,
             Limits limits,
             TopicDefaults defaults,
             int segmentBytes,
@@ -84,7 +81,6 @@ public final class Topics {
         this.journal = shards.catalog().journal();
         this.propagator = propagator;
         this.encryption = encryption;
-        this.levels = levels;
         this.limits = limits;
         this.defaults = defaults;
         this.segmentBytes = segmentBytes;
@@ -114,9 +110,8 @@ public final class Topics {
         // Apply the request as a change to the defaults, so that a value meaning "remove" is stored as unset.
         TopicConfig config = TopicConfig.DEFAULTS.with(requested);
         int wanted = Math.max(1, partitions);
-        return levels.raiseIfNew()
-                .thenCompose(raised -> journal.submit(new CreateTopicCommand(
-                        name, wanted, config, segmentBytes, now(), shards.count(), hasTaggedSettings())))
+        return journal.submit(new CreateTopicCommand(
+                        name, wanted, config, segmentBytes, now(), shards.count(), hasTaggedSettings()))
                 // The command compares all settings, and must keep doing so for replicas of older releases.
                 .exceptionallyCompose(failure -> state.topic(name)
                         .filter(present -> Failures.hasReason(failure, Reason.TOPIC_EXISTS))
@@ -235,11 +230,6 @@ public final class Topics {
                 : "adding partitions moves keys, so a key's new messages can overtake its unprocessed ones;"
                         + " if their order matters, pause the producers until every group has caught up."
                         + " Once compaction is turned on, tombstones miss the messages in a key's old partition";
-    }
-
-    /** Returns whether the feature level allows a new topic to have the setting. */
-    public CompletableFuture<Boolean> supports(TopicSetting<?> setting) {
-        return levels.raiseIfNew().thenApply(raised -> shards.haveLevel(setting.level()));
     }
 
     private boolean hasTaggedSettings() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.broker.BrokerFixture;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.delivery.KafkaMembers;
@@ -100,17 +99,5 @@ class KafkaGroupIdsTest {
         elect();
         assertThatThrownBy(() -> ids().claim(deposed, ID).join())
                 .matches(failure -> Failures.hasReason(failure, Reason.COMMIT_FENCED));
-    }
-
-    @Test
-    void unfinishedUpgradeStoresNothingAndAcceptsTheIdsOfTheOlderRelease() throws IOException {
-        fixture.restartAtLevel(FeatureLevels.RELEASE_0_5);
-        CoordinatorEpoch coordinator = elect();
-
-        ids().claim(coordinator, ID).join();
-        assertThat(ids().idOf(ID.name())).isEqualTo(ID.name());
-        assertThatThrownBy(() -> ids().claim(coordinator, KafkaGroupId.of("я".repeat(42)))
-                        .join())
-                .matches(failure -> Failures.hasReason(failure, Reason.UPGRADE_UNFINISHED));
     }
 }

@@ -1,16 +1,12 @@
 package io.mq.core.broker.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.batch.Record;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.batch.VerbatimBatches;
 import io.mq.core.broker.BrokerFixture;
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
 import io.mq.core.file.SimulatedDisk;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,14 +78,5 @@ class VerbatimReadingTest {
 
         assertThat(fetch(3, new OffsetsOutput()).count()).isEqualTo(3);
         assertThat(fetch(RECORDS + 3, new OffsetsOutput()).count()).isEqualTo(RECORDS + 3);
-    }
-
-    @Test
-    void olderFeatureLevelRefusesTheFormat() throws IOException {
-        fixture.restartAtLevel(FeatureLevels.RELEASE_0_5);
-
-        assertThatThrownBy(this::publish)
-                .isInstanceOfSatisfying(
-                        BrokerException.class, e -> assertThat(e.reason()).isEqualTo(Reason.UPGRADE_UNFINISHED));
     }
 }

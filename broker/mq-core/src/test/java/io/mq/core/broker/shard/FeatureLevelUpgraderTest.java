@@ -3,7 +3,6 @@ package io.mq.core.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.cluster.KnownLeadership;
-import io.mq.core.command.FeatureLevels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,34 +13,14 @@ import org.junit.jupiter.api.Test;
 class FeatureLevelUpgraderTest {
 
     @Test
-    void followerRaisesTheLevelOfANewClusterBeforeItCreatesTheFirstTopic() throws IOException {
-        try (ShardDataFixture catalog = ShardDataFixture.ofShard(0);
-                ShardDataFixture other = ShardDataFixture.ofShard(1)) {
-            Shards shards = new Shards(
-                    List.of(
-                            new Shard(0, catalog.data(), new KnownLeadership()),
-                            new Shard(1, other.data(), new KnownLeadership())),
-                    true);
-            shards.all().forEach(shard -> shard.state().level().clear());
-            assertThat(shards.haveLevel(FeatureLevels.NEWEST)).isFalse();
-
-            new FeatureLevelUpgrader(shards, level -> true, Duration.ofHours(1), FeatureLevels.FIRST, () -> 0)
-                    .raiseIfNew()
-                    .join();
-
-            assertThat(shards.haveLevel(FeatureLevels.NEWEST)).isTrue();
-        }
-    }
-
-    @Test
     void nodeThatHoldsUpTheUpgradeForADayIsReported() throws IOException {
         try (ShardDataFixture catalog = ShardDataFixture.ofShard(0)) {
             AtomicLong nanos = new AtomicLong();
             AtomicBoolean isSupported = new AtomicBoolean();
             Shards shards = new Shards(List.of(new Shard(0, catalog.data(), new KnownLeadership())), true, nanos::get);
             shards.catalog().state().level().clear();
-            FeatureLevelUpgrader upgrader = new FeatureLevelUpgrader(
-                    shards, level -> isSupported.get(), Duration.ofDays(7), FeatureLevels.FIRST, nanos::get);
+            FeatureLevelUpgrader upgrader =
+                    new FeatureLevelUpgrader(shards, level -> isSupported.get(), Duration.ofDays(7), nanos::get);
 
             upgrader.step();
             assertThat(shards.tasks().problems()).isEmpty();

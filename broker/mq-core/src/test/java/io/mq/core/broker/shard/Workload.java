@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
 import io.mq.core.command.Command;
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.group.DeleteGroupCommand;
 import io.mq.core.command.group.SeekCommand;
@@ -257,10 +255,6 @@ final class Workload {
         } else if (dice < 60) {
             seek(next);
         } else if (dice < 130) {
-            if (fixture.data().state().featureLevel() < FeatureLevels.NEWEST) {
-                submit(next.copy(), new RaiseLevelCommand(FeatureLevels.NEWEST));
-                submitAndAwait(fixture);
-            }
             transact(next);
         } else if (dice < 200) {
             commit(next);
