@@ -15,8 +15,10 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +28,14 @@ final class CheckpointTable<K, V> {
 
     /** The number of rows per JDBC batch. Larger batches use more memory and are no faster. */
     private static final int BATCH_ROWS = 1000;
+
+    private static final Map<Class<?>, String> SQL_TYPES = Map.of(
+            Boolean.class, "BOOLEAN",
+            Byte.class, "SMALLINT",
+            Integer.class, "INT",
+            Long.class, "BIGINT",
+            String.class, "VARCHAR(1024)",
+            byte[].class, "BLOB");
 
     private final StateTable<K, V> table;
     /** Whether rows must be written one at a time, because Derby turns the streams of a batch into arrays. */
@@ -45,7 +55,8 @@ final class CheckpointTable<K, V> {
         List<String> keys = namesOf(table.keyColumns());
         List<String> all = Stream.concat(values.stream(), keys.stream()).toList();
         String columns = String.join(", ", all);
-        String isRow = keys.stream().map(key -> key + " = ?").collect(Collectors.joining(" AND "));
+        String isRow =
+                keys.isEmpty() ? "TRUE" : keys.stream().map(key -> key + " = ?").collect(Collectors.joining(" AND "));
         String newValues = values.stream().map(value -> value + " = ?").collect(Collectors.joining(", "));
         String places = all.stream().map(column -> "?").collect(Collectors.joining(", "));
         select = "SELECT %s FROM %s".formatted(String.join(", ", namesOf(table.columnsToRead())), name);
@@ -64,31 +75,25 @@ final class CheckpointTable<K, V> {
         return column.type().equals(ColumnType.LARGE_BYTES);
     }
 
-    /**
-     * Returns the lowest schema version that can store the rows that the delta writes to this table, or 0 if there are
-     * none.
-     */
-    int schemaForRows(StateDelta delta) {
-        return schemaForAll(delta.of(table).put());
-    }
-
-    int schemaForRows(StateImage image) {
-        return schemaForAll(image.rows(table));
-    }
-
-    private int schemaForAll(Map<K, V> rows) {
-        return rows.entrySet().stream()
-                .mapToInt(row -> Schema.versionFor(table, row.getKey(), row.getValue()))
-                .max()
-                .orElse(0);
-    }
-
     StateTable<K, V> table() {
         return table;
     }
 
-    int since() {
-        return table.schemaSince();
+    void create(Connection connection) throws SQLException {
+        List<String> parts = new ArrayList<>();
+        table.keyColumns().forEach(column -> parts.add(definitionOf(column) + " NOT NULL"));
+        table.valueColumns().forEach(column -> parts.add(definitionOf(column)));
+        if (!table.keyColumns().isEmpty()) {
+            parts.add("PRIMARY KEY (%s)".formatted(String.join(", ", namesOf(table.keyColumns()))));
+        }
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate("CREATE TABLE %s (%s)".formatted(table.name(), String.join(", ", parts)));
+        }
+    }
+
+    private static String definitionOf(Column<?> column) {
+        ColumnType<?> type = column.type();
+        return column.name() + " " + (type.equals(ColumnType.LONG_TEXT) ? "CLOB" : SQL_TYPES.get(type.javaClass()));
     }
 
     /** Reads all rows of this table and returns the image with those rows added. */
@@ -114,7 +119,19 @@ final class CheckpointTable<K, V> {
     }
 
     void save(Connection connection, StateDelta delta) throws SQLException {
-        TableDelta<K, V> changes = delta.of(table);
+        save(connection, delta.of(table));
+    }
+
+    /** Saves the difference between the stored rows and the new ones. */
+    void change(Connection connection, StateImage stored, StateImage next) throws SQLException {
+        Set<K> removed = new HashSet<>(stored.rows(table).keySet());
+        removed.removeAll(next.rows(table).keySet());
+        Map<K, V> put = new HashMap<>(next.rows(table));
+        put.entrySet().removeAll(stored.rows(table).entrySet());
+        save(connection, new TableDelta<>(removed, put));
+    }
+
+    private void save(Connection connection, TableDelta<K, V> changes) throws SQLException {
         run(
                 connection,
                 delete,

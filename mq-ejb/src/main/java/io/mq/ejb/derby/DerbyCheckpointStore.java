@@ -6,6 +6,8 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.error.StartupException;
 import io.mq.core.recover.Readers;
 import io.mq.core.state.StateTables;
+import io.mq.core.state.legacy.NumberRows;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
@@ -21,7 +23,6 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.ToIntFunction;
 
 /** Stores the checkpoint in an embedded Derby database. Each checkpoint is saved in one transaction. */
 public final class DerbyCheckpointStore implements CheckpointStore {
@@ -98,19 +99,15 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // A CheckpointTable has the same key and value types as its StateTable.
-    public <K, V> void scan(StateTable<K, V> wanted, BiConsumer<K, V> visitor) throws IOException {
-        if (!exists()) {
-            return;
+    public <K, V> void scan(StateTable<K, V> table, BiConsumer<K, V> visitor) throws IOException {
+        if (NumberRows.TABLES.contains(table)) {
+            CheckpointStore.super.scan(table, visitor);
+        } else if (exists()) {
+            read(connection -> {
+                new CheckpointTable<>(table).scan(connection, visitor);
+                return null;
+            });
         }
-        read(connection -> {
-            for (CheckpointTable<?, ?> table : TABLES) {
-                if (table.table() == wanted && table.since() <= Schema.version(connection)) {
-                    ((CheckpointTable<K, V>) table).scan(connection, visitor);
-                }
-            }
-            return null;
-        });
     }
 
     private <T> T read(DerbyDatabase.Transaction<T> work) throws IOException {
@@ -135,25 +132,51 @@ public final class DerbyCheckpointStore implements CheckpointStore {
 
     static StateImage load(Connection connection) throws SQLException {
         StateImage image = loadPosition(connection);
-        int schema = Schema.version(connection);
         for (CheckpointTable<?, ?> table : TABLES) {
-            if (table.since() <= schema) {
-                image = table.load(connection, image);
-            }
+            image = table.load(connection, image);
         }
-        return image;
+        return NumberRows.unfold(image);
     }
 
     @Override
     public void save(StateDelta delta) throws IOException {
         write(connection -> {
-            for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(delta))) {
-                table.save(connection, delta);
+            List<StateTable<?, ?>> saved =
+                    Schema.version(connection) == Schema.PREVIOUS ? saveNumberRows(connection, delta) : List.of();
+            for (CheckpointTable<?, ?> table : TABLES) {
+                if (!saved.contains(table.table())) {
+                    table.save(connection, delta);
+                }
             }
             savePosition(connection, delta.applied(), delta.nextTopicId());
             return null;
         });
         rebuilder.afterSave(database, delta);
+    }
+
+    /**
+     * Saves the changes to the tables that the previous release keeps as {@link NumberRows}, and returns those tables. If
+     * the delta raises the feature level, this transaction also moves the rows to their own tables.
+     */
+    private static List<StateTable<?, ?>> saveNumberRows(Connection connection, StateDelta delta)
+            throws SQLException, IOException {
+        StateImage stored = new CheckpointTable<>(FeatureLevel.NUMBERS).load(connection, StateImage.EMPTY);
+        StateImage changed = NumberRows.unfold(stored);
+        for (StateTable<?, ?> table : NumberRows.TABLES) {
+            changed = changed.withChanges(table, delta);
+        }
+        StateImage next = prepareForm(connection, changed);
+        for (CheckpointTable<?, ?> table : TABLES) {
+            table.change(connection, stored, next);
+        }
+        return NumberRows.TABLES;
+    }
+
+    /** Gives the database the schema version for an image's feature level, and returns the image in that version's form. */
+    private static StateImage prepareForm(Connection connection, StateImage image) throws SQLException, IOException {
+        boolean isForPreviousRelease = NumberRows.isForPreviousRelease(image);
+        Schema.moveTo(connection, isForPreviousRelease ? Schema.PREVIOUS : Schema.VERSION);
+        return isForPreviousRelease ? NumberRows.fold(image) : image;
     }
 
     private void write(DerbyDatabase.Transaction<Void> changes) throws IOException {
@@ -171,17 +194,6 @@ public final class DerbyCheckpointStore implements CheckpointStore {
         }
     }
 
-    /**
-     * Upgrades the schema as far as the new rows require, and returns the tables of that schema. Upgrading only on
-     * demand lets an older mq version open the database for as long as possible.
-     */
-    private static List<CheckpointTable<?, ?>> tables(
-            Connection connection, ToIntFunction<CheckpointTable<?, ?>> needed) throws SQLException, IOException {
-        int newest = TABLES.stream().mapToInt(needed).reduce(Schema.OLDEST, Math::max);
-        int schema = Schema.upgrade(connection, newest);
-        return TABLES.stream().filter(table -> table.since() <= schema).toList();
-    }
-
     private static void savePosition(Connection connection, LogPosition applied, int nextTopicId) throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(
                 "UPDATE checkpoint SET applied_term = ?, applied_index = ?, next_topic_id = ?")) {
@@ -195,8 +207,9 @@ public final class DerbyCheckpointStore implements CheckpointStore {
     @Override
     public void replace(StateImage image) throws IOException {
         write(connection -> {
-            for (CheckpointTable<?, ?> table : tables(connection, each -> each.schemaForRows(image))) {
-                table.replace(connection, image);
+            StateImage stored = prepareForm(connection, image);
+            for (CheckpointTable<?, ?> table : TABLES) {
+                table.replace(connection, stored);
             }
             savePosition(connection, image.applied(), image.nextTopicId());
             return null;

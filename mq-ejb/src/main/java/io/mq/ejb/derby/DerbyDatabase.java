@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.apache.derby.jdbc.EmbeddedDataSource;
 
 /**
- * An embedded Derby database in a directory. It is created atomically, with the oldest supported schema.
+ * An embedded Derby database in a directory. It is created atomically.
  *
  * <p>Derby allows only one process per database. The lock on the data directory guarantees this.
  */
@@ -43,13 +43,13 @@ final class DerbyDatabase implements Closeable {
         this.source = sourceOf(directory);
     }
 
-    /** Opens the database in {@code directory} and checks it for damage, or creates it if it is missing. */
+    /** Opens the database in {@code directory}, checks it for damage and upgrades its schema, or creates it if it is missing. */
     static DerbyDatabase open(Path directory) throws IOException, SQLException {
         DerbyDatabase database = new DerbyDatabase(directory);
         if (Files.isDirectory(directory)) {
             DerbySystem.start(directory.getParent());
-            database.transact(connection -> Schema.upgrade(connection, Schema.OLDEST));
             DerbyIntegrity.checkPages(database, directory);
+            database.transact(Schema::upgrade);
         } else {
             try {
                 create(directory);
@@ -71,7 +71,7 @@ final class DerbyDatabase implements Closeable {
         deleteTree(unfinished);
         try (DerbyDatabase database = new DerbyDatabase(unfinished)) {
             database.source.setCreateDatabase("create");
-            database.transact(connection -> Schema.upgrade(connection, Schema.OLDEST));
+            database.transact(Schema::upgrade);
         }
         fsyncTree(unfinished);
         Files.move(unfinished, directory, StandardCopyOption.ATOMIC_MOVE);

@@ -3,6 +3,8 @@ package io.mq.ejb.derby;
 import io.mq.core.error.StartupException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.recover.Readers;
+import io.mq.core.state.legacy.NumberRows;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import java.io.IOException;
@@ -29,20 +31,25 @@ final class DerbySalvage {
         // reads.
         try (DerbyDatabase copy =
                 new DerbyDatabase(DerbyInspection.copy(database, temporary.resolve(database.getFileName())))) {
-            int schema = query(copy, directory, connection -> Schema.upgrade(connection, Schema.OLDEST));
+            int schema = query(copy, directory, Schema::version);
+            // An old schema is not upgraded, because its scripts could need damaged pages.
+            Set<String> present = query(copy, directory, Schema::tables);
             Set<StateTable<?, ?>> unreadable = new LinkedHashSet<>();
             StateImage image = query(copy, directory, DerbyCheckpointStore::loadPosition);
             for (CheckpointTable<?, ?> table : DerbyCheckpointStore.TABLES) {
                 StateImage before = image;
                 try {
-                    image = table.since() > schema
-                            ? before
-                            : query(copy, directory, connection -> table.load(connection, before));
+                    image = present.contains(table.table().name())
+                            ? query(copy, directory, connection -> table.load(connection, before))
+                            : before;
                 } catch (CorruptFileException e) {
                     unreadable.add(table.table());
                 }
             }
-            return Optional.of(new Readers.Checkpoint(image, unreadable));
+            if (schema <= Schema.PREVIOUS && unreadable.contains(FeatureLevel.NUMBERS)) {
+                unreadable.addAll(NumberRows.TABLES);
+            }
+            return Optional.of(new Readers.Checkpoint(NumberRows.unfold(image), unreadable));
         } finally {
             DerbyDatabase.deleteTree(temporary);
         }

@@ -2,6 +2,7 @@ package io.mq.ejb.derby;
 
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.GroupOffsets;
+import io.mq.core.state.legacy.NumberRows;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.schedule.ScheduleState;
@@ -19,7 +20,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * Erases unencrypted messages from the database's files after encryption has been enabled. Prepared transactions and
@@ -37,13 +37,15 @@ final class PlaintextEraser {
     /** Derby starts a new log file only when the current one has 1 MiB, and deletes only whole files. */
     private static final int LOG_FILE_BYTES = 1 << 20;
 
+    private static final List<String> TABLES_WITH_MESSAGES =
+            List.of(nameOf(Transactions.ROWS), nameOf(ScheduleState.DECLARED));
+
     private PlaintextEraser() {}
 
     /** Returns whether a checkpoint has been saved, and the shard's texts were not all encrypted in it. */
     static boolean mayHavePlainTexts(Connection connection) throws SQLException {
         return hasRow(connection, "checkpoint WHERE applied_index > 0")
-                && (Schema.version(connection) < FeatureLevel.NUMBERS.schemaSince()
-                        || !hasRow(connection, "shard_number WHERE name = '" + TopicKeys.TEXTS_ENCRYPTED + "'"));
+                && !hasRow(connection, TopicKeys.ENCRYPTION.name() + " WHERE texts_encrypted");
     }
 
     /**
@@ -51,34 +53,30 @@ final class PlaintextEraser {
      *
      * @param hadPlainTexts the result of {@link #mayHavePlainTexts} before the changes
      */
-    static boolean review(Connection connection, boolean hadPlainTexts) throws SQLException, IOException {
+    static boolean review(Connection connection, boolean hadPlainTexts) throws SQLException {
         boolean hasPlainTextResidue = hadPlainTexts && !mayHavePlainTexts(connection);
-        if (hasPlainTextResidue) {
-            Schema.upgrade(connection, Transactions.ROWS.schemaSince());
-        }
-        List<String> tables = tablesWithMessages(connection);
-        if (tables.isEmpty()) {
-            return false;
-        }
         boolean hasResidue = hasRow(connection, "plaintext_residue");
         boolean hasPlaintext = false;
-        for (String table : tables) {
+        for (String table : TABLES_WITH_MESSAGES) {
             hasPlaintext |= hasRow(connection, table + " WHERE plain_bytes > 0");
         }
         if (!hasResidue && (hasPlaintext || hasPlainTextResidue)) {
             execute(connection, "INSERT INTO plaintext_residue VALUES (NULL)");
             hasResidue = true;
         }
-        return hasResidue
-                && !hasPlaintext
-                && TopicKeys.masterKeyId(new CheckpointTable<>(FeatureLevel.NUMBERS).load(connection, StateImage.EMPTY))
-                        .isPresent();
+        return hasResidue && !hasPlaintext && isEncrypted(connection);
+    }
+
+    private static boolean isEncrypted(Connection connection) throws SQLException {
+        StateImage numbers = new CheckpointTable<>(FeatureLevel.NUMBERS).load(connection, StateImage.EMPTY);
+        StateImage both = new CheckpointTable<>(TopicKeys.ENCRYPTION).load(connection, numbers);
+        return TopicKeys.masterKeyId(NumberRows.unfold(both)).isPresent();
     }
 
     /** Logs a failure instead of throwing it, because the checkpoint is already saved. */
     static void erase(DerbyDatabase database) {
         try {
-            List<String> tables = new ArrayList<>(database.transact(PlaintextEraser::tablesWithMessages));
+            List<String> tables = new ArrayList<>(TABLES_WITH_MESSAGES);
             tables.addAll(List.of(nameOf(Backlogs.PAGES), nameOf(GroupOffsets.OFFSETS)));
             for (String table : tables) {
                 database.transact(connection ->
@@ -93,14 +91,6 @@ final class PlaintextEraser {
                     "Unencrypted messages may remain in the checkpoint's files; the next checkpoint tries again to erase them",
                     e);
         }
-    }
-
-    private static List<String> tablesWithMessages(Connection connection) throws SQLException {
-        int version = Schema.version(connection);
-        return Stream.of(Transactions.ROWS, ScheduleState.DECLARED)
-                .filter(table -> table.schemaSince() <= version)
-                .map(PlaintextEraser::nameOf)
-                .toList();
     }
 
     private static String nameOf(StateTable<?, ?> table) {

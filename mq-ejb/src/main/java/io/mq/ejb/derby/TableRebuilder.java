@@ -34,21 +34,19 @@ final class TableRebuilder {
             long added = changes.removed().size();
             long deleted = deletedRows.merge(table.name(), added, Long::sum);
             if (deleted / REVIEW_ROWS > (deleted - added) / REVIEW_ROWS) {
-                review(database, table.name(), table.schemaSince(), deleted);
+                review(database, table.name(), deleted);
             }
         });
     }
 
     /** Logs a failure instead of throwing it, because the checkpoint is already saved. */
-    private void review(DerbyDatabase database, String table, int schemaSince, long deleted) {
+    private void review(DerbyDatabase database, String table, long deleted) {
         try {
             // A failed rebuild would keep the disk full until the next checkpoint.
             if (!database.hasRoomForRebuild()) {
                 return;
             }
-            // The table does not exist yet if all its rows were deleted before their first checkpoint.
-            if (database.transact(connection ->
-                    Schema.version(connection) >= schemaSince && tryRebuild(connection, table, deleted))) {
+            if (database.transact(connection -> tryRebuild(connection, table, deleted))) {
                 deletedRows.remove(table);
             }
         } catch (SQLException | IOException e) {

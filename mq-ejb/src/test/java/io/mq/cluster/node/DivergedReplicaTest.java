@@ -12,14 +12,12 @@ import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.file.NioDisk;
 import io.mq.core.file.PropertiesFile;
-import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.AppliedChecksum;
 import io.mq.core.state.table.StateImage;
 import io.mq.ejb.derby.DerbyCheckpointStore;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,9 +107,8 @@ class DivergedReplicaTest {
     private static void changeChecksum(Path data) throws IOException {
         try (CheckpointStore store = DerbyCheckpointStore.open(data.resolve("checkpoint"))) {
             StateImage image = store.load();
-            Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-            numbers.merge("applied_checksum", 1L, Long::sum);
-            store.replace(image.with(FeatureLevel.NUMBERS, numbers));
+            store.replace(image.withRow(
+                    AppliedChecksum.TABLE, image.row(AppliedChecksum.TABLE).orElse(0L) + 1));
         }
     }
 }

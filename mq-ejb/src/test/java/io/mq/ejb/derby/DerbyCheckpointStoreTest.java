@@ -1,6 +1,7 @@
 package io.mq.ejb.derby;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.access.AccessEntry;
@@ -13,12 +14,17 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.access.AccessState;
+import io.mq.core.state.group.GroupFences;
 import io.mq.core.state.group.GroupOffset;
+import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.producer.ProducerState;
 import io.mq.core.state.producer.ProducerStates;
+import io.mq.core.state.store.RetentionHoldState;
+import io.mq.core.state.table.SingleRow;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.TableDelta;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
@@ -104,12 +110,9 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         assertThat(Files.exists(Path.of("derby.log"))).isFalse();
     }
 
-    /**
-     * Development builds of 0.2.0 wrote these schemas. Schema 1 predates idempotent producers, and schema 2 predates
-     * the {@code validate_compressed} column.
-     */
+    /** Schema 1 predates idempotent producers, schema 2 the {@code validate_compressed} column, and 5 the feature level. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
+    @ValueSource(ints = {1, 2, 5, Schema.PREVIOUS})
     void olderSchemaIsUpgradedWithoutDataLoss(int schema) throws IOException, SQLException {
         Path directory = temporary.resolve("old");
         createEarlier(directory, schema);
@@ -128,43 +131,84 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         }
     }
 
-    /**
-     * A user with a very long list of roles needs the wider columns of schema 12. Version 0.3.0 could write such a user
-     * to its journal, but not to Derby. The columns are widened only on demand, because 0.3.0 cannot open schema 12.
-     */
+    /** Version 0.3.0 could write a user with a very long list of roles to its journal, but not to its schema 11. */
     @Test
-    void columnsAreWidenedOnDemandWithoutDataLoss() throws IOException, SQLException {
-        Path directory = temporary.resolve("derby");
+    void columnsAreWidenedWithoutDataLoss() throws IOException, SQLException {
+        Path directory = temporary.resolve("old");
         AccessEntry small = new User("bob", Optional.of("hash"), Set.of("r".repeat(31_000)), "").toEntry();
         AccessEntry large = new User("ada", Optional.empty(), Set.of("r".repeat(33_300)), "").toEntry();
-
-        assertThat(schemaAfterSaving(directory, small)).isLessThan(Schema.WIDE_COLUMNS);
-        assertThat(schemaAfterSaving(directory, large)).isEqualTo(Schema.WIDE_COLUMNS);
+        createEarlier(directory, 11);
+        transact(directory, connection -> {
+            new CheckpointTable<>(AccessState.ENTRIES).save(connection, put(AccessState.ENTRIES, small.key(), small));
+            return null;
+        });
 
         try (CheckpointStore store = open(directory)) {
+            store.save(put(AccessState.ENTRIES, large.key(), large));
+
             assertThat(store.load().rows(AccessState.ENTRIES).values()).containsExactlyInAnyOrder(small, large);
         }
     }
 
     @Test
-    void featureLevel8RequiresSchemaThatOlderVersionsReject() {
-        assertThat(Schema.versionFor(FeatureLevel.NUMBERS, FeatureLevel.LEVEL, 7L))
-                .isLessThanOrEqualTo(11);
-        assertThat(Schema.versionFor(FeatureLevel.NUMBERS, "another_number", 8L))
-                .isLessThanOrEqualTo(11);
-        assertThat(Schema.versionFor(FeatureLevel.NUMBERS, FeatureLevel.LEVEL, 8L))
-                .isGreaterThan(11);
+    void numberRowsMoveToTheirTablesOnlyWithTheSaveThatRaisesTheLevel() throws IOException, SQLException {
+        Path directory = temporary.resolve("derby");
+        StateDelta raise = put(FeatureLevel.NUMBERS, FeatureLevel.LEVEL, 11L);
+        GroupOffset unsavable = new GroupOffset("g".repeat(300), new PartitionId(1, 0), 1, "", Instant.EPOCH);
+        try (CheckpointStore store = open(directory)) {
+            store.save(put(FeatureLevel.NUMBERS, FeatureLevel.LEVEL, 10L));
+            store.save(put(GroupFences.TABLE, 3, 4L));
+            store.save(put(RetentionHoldState.TABLE, SingleRow.Key.ONLY, new RetentionHoldState.Hold(5, true)));
+            store.save(put(RetentionHoldState.TABLE, SingleRow.Key.ONLY, new RetentionHoldState.Hold(6, false)));
+            assertThatIOException()
+                    .isThrownBy(
+                            () -> store.save(raise.followedBy(put(GroupOffsets.OFFSETS, unsavable.key(), unsavable))));
+        }
+        assertStored(directory, 20, Map.of("feature_level", 10L, "group_fence/3", 4L, "retention_hold", 6L));
+
+        StateImage before;
+        try (CheckpointStore store = open(directory)) {
+            before = store.load();
+            store.save(raise);
+            assertThat(store.load()).isEqualTo(before.withChanges(FeatureLevel.NUMBERS, raise));
+            assertThat(store.load().rows(GroupFences.TABLE)).isEqualTo(Map.of(3, 4L));
+        }
+        assertStored(directory, 21, Map.of("feature_level", 11L));
+
+        // A snapshot from a shard that has not been raised yet.
+        try (CheckpointStore store = open(directory)) {
+            store.replace(before);
+        }
+        assertStored(directory, 20, Map.of("feature_level", 10L, "group_fence/3", 4L, "retention_hold", 6L));
+        try (CheckpointStore store = open(directory)) {
+            store.save(raise);
+        }
+        assertStored(directory, 21, Map.of("feature_level", 11L));
     }
 
-    private int schemaAfterSaving(Path directory, AccessEntry entry) throws IOException, SQLException {
-        try (CheckpointStore store = open(directory)) {
-            store.save(new StateDelta.Builder()
-                    .add(AccessState.ENTRIES, new TableDelta<>(Set.of(), Map.of(entry.key(), entry)))
-                    .at(LogPosition.of(1)));
+    private static void assertStored(Path directory, int schema, Map<String, Long> numbers)
+            throws IOException, SQLException {
+        transact(directory, connection -> {
+            assertThat(Schema.version(connection)).isEqualTo(schema);
+            assertThat(new CheckpointTable<>(FeatureLevel.NUMBERS)
+                            .load(connection, StateImage.EMPTY)
+                            .rows(FeatureLevel.NUMBERS))
+                    .isEqualTo(numbers);
+            return null;
+        });
+    }
+
+    private static void transact(Path directory, DerbyDatabase.Transaction<Void> work)
+            throws IOException, SQLException {
+        try (DerbyDatabase database = new DerbyDatabase(directory.resolve(DerbyCheckpointStore.DATABASE))) {
+            database.transact(work);
         }
-        try (DerbyDatabase database = DerbyDatabase.open(directory.resolve(DerbyCheckpointStore.DATABASE))) {
-            return database.transact(Schema::version);
-        }
+    }
+
+    private static <K, V> StateDelta put(StateTable<K, V> table, K key, V value) {
+        return new StateDelta.Builder()
+                .add(table, new TableDelta<>(Set.of(), Map.of(key, value)))
+                .at(LogPosition.of(1));
     }
 
     /** Creates a database with one topic, as a version with the given schema would have saved it. */
@@ -176,7 +220,7 @@ class DerbyCheckpointStoreTest extends CheckpointStoreContract {
         source.setCreateDatabase("create");
         try (Connection connection = source.getConnection();
                 Statement statement = connection.createStatement()) {
-            Schema.upgrade(connection, schema);
+            Schema.moveTo(connection, schema);
             statement.executeUpdate("""
                     INSERT INTO topic (topic_id, name, partitions, segment_bytes, created_at_ms)
                     VALUES (1, 'orders', 4, 4096, 0)""");

@@ -19,7 +19,10 @@ import io.mq.core.journal.JournalListener;
 import io.mq.core.journal.RaftJournalConfig;
 import io.mq.core.journal.RaftLog;
 import io.mq.core.journal.SimulatedRaftLog;
+import io.mq.core.state.AppliedChecksum;
 import io.mq.core.state.StateTables;
+import io.mq.core.state.log.LogGaps;
+import io.mq.core.state.store.RetentionHoldState;
 import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +82,11 @@ class LargestCommandsTest {
             CheckpointStore store = DerbyCheckpointStore.open(derby);
             try (ShardDataFixture restarted = open(disk, store)) {
                 StateImage saved = store.load();
-                assertThat(saved.tables().keySet()).containsExactlyInAnyOrderElementsOf(StateTables.ALL);
+                // Only a recovery, a restore or a Raft log adds rows to these tables.
+                assertThat(StateTables.ALL)
+                        .filteredOn(table -> saved.rows(table).isEmpty())
+                        .containsExactlyInAnyOrder(
+                                LogGaps.LOST, LogGaps.ACCEPTED, RetentionHoldState.TABLE, AppliedChecksum.TABLE);
                 assertSame("a snapshot", fetchSnapshot(restarted, random), saved);
 
                 try (ShardDataFixture replayed = open(beforeCheckpoint, new InMemoryCheckpointStore())) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.RecordBatch;
 import io.mq.batch.Records;
 import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.ScheduleCommandMix;
 import io.mq.core.command.transaction.TransactionParts;
@@ -21,6 +22,7 @@ import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.queue.PageKey;
 import io.mq.core.state.schedule.ScheduleState;
+import io.mq.core.state.table.SingleRow;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.TableDelta;
@@ -59,6 +61,13 @@ class PlaintextEraserTest {
                 .at(LogPosition.of(1));
     }
 
+    private static StateDelta encryption(boolean areTextsEncrypted) {
+        return change(
+                TopicKeys.ENCRYPTION,
+                Set.of(),
+                Map.of(SingleRow.Key.ONLY, new TopicKeys.Encryption(1, areTextsEncrypted)));
+    }
+
     private List<Path> filesWithSecret() throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path file : DerbyDatabase.tree(directory, Comparator.naturalOrder())) {
@@ -77,7 +86,7 @@ class PlaintextEraserTest {
         GroupOffset plain = new GroupOffset("g", log, 1, SECRET.repeat(5000), Instant.EPOCH);
         GroupOffset encrypted = new GroupOffset("g", log, 1, "other", Instant.EPOCH);
         try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
-            store.save(change(FeatureLevel.NUMBERS, Set.of(), Map.of("master_key", 1L)));
+            store.save(encryption(false));
             store.save(change(GroupOffsets.OFFSETS, Set.of(), Map.of(plain.key(), plain)));
             store.save(change(
                     Backlogs.PAGES, Set.of(), Map.of(page, ByteBuffer.wrap(SECRET.getBytes(StandardCharsets.UTF_8)))));
@@ -85,7 +94,8 @@ class PlaintextEraserTest {
             store.save(change(Backlogs.PAGES, Set.of(page), Map.of()));
             assertThat(filesWithSecret()).isNotEmpty();
 
-            store.save(change(FeatureLevel.NUMBERS, Set.of(), Map.of(TopicKeys.TEXTS_ENCRYPTED, 1L)));
+            store.save(change(FeatureLevel.NUMBERS, Set.of(), Map.of(FeatureLevel.LEVEL, (long) FeatureLevels.NEWEST)));
+            store.save(encryption(true));
 
             assertThat(filesWithSecret()).isEmpty();
         }
@@ -104,7 +114,7 @@ class PlaintextEraserTest {
             store.save(change(ScheduleState.DECLARED, Set.of(key), Map.of()));
             assertThat(filesWithSecret()).isNotEmpty();
 
-            store.save(change(FeatureLevel.NUMBERS, Set.of(), Map.of("master_key", 1L)));
+            store.save(encryption(false));
 
             assertThat(filesWithSecret()).isEmpty();
         }
@@ -126,7 +136,7 @@ class PlaintextEraserTest {
             store.save(change(Transactions.ROWS, Set.of("t1"), Map.of()));
         }
         try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
-            store.save(change(FeatureLevel.NUMBERS, Set.of(), Map.of("master_key", 1L)));
+            store.save(encryption(false));
             assertThat(filesWithSecret()).isNotEmpty();
 
             store.save(change(Transactions.ROWS, Set.of(), Map.of("t2", kept)));

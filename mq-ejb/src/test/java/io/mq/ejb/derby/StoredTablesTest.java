@@ -2,19 +2,24 @@ package io.mq.ejb.derby;
 
 import static io.mq.core.state.TransactionCommandMix.header;
 import static io.mq.core.state.TransactionCommandMix.publishing;
+import static io.mq.core.state.table.SingleRow.Key.ONLY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.checkpoint.StateImageCodec;
 import io.mq.core.command.CommandSamples;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.ScheduleCommandMix;
 import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.command.kafka.MembershipRecord;
+import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.command.transaction.TransactionStatus;
 import io.mq.core.message.Claim;
 import io.mq.core.message.Packer;
 import io.mq.core.message.PartitionId;
+import io.mq.core.message.Place;
 import io.mq.core.message.Unpacker;
 import io.mq.core.message.group.GroupRecord;
 import io.mq.core.message.group.GroupSettings;
@@ -24,7 +29,7 @@ import io.mq.core.message.topic.Topic;
 import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.message.topic.TopicKey;
 import io.mq.core.message.topic.TopicSetting;
-import io.mq.core.state.StateImageCodec;
+import io.mq.core.state.AppliedChecksum;
 import io.mq.core.state.StateTables;
 import io.mq.core.state.access.AccessState;
 import io.mq.core.state.compaction.CompactionState;
@@ -33,12 +38,15 @@ import io.mq.core.state.connection.ConnectionRecords;
 import io.mq.core.state.deduplication.DeduplicationIds;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
+import io.mq.core.state.group.GroupFences;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.group.IdleTimes;
 import io.mq.core.state.kafka.AssignedTopics;
 import io.mq.core.state.kafka.KafkaGroupState;
+import io.mq.core.state.legacy.NumberRows;
+import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.producer.ProducerSequences;
@@ -54,6 +62,8 @@ import io.mq.core.state.schedule.AppendedOccurrences;
 import io.mq.core.state.schedule.OccurrenceCursor;
 import io.mq.core.state.schedule.ScheduleProgress;
 import io.mq.core.state.schedule.ScheduleState;
+import io.mq.core.state.store.RetentionHoldState;
+import io.mq.core.state.store.StoreState;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.topic.Catalog;
@@ -88,13 +98,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Pins how each table is stored in a snapshot and in Derby. A new table or schema script adds lines to
+ * Pins how each table is stored in a snapshot and in Derby. A new table adds lines to
  * {@code stored-tables.txt}. A changed line means that released data may no longer open.
  */
 @Tag("slow")
@@ -108,7 +119,7 @@ class StoredTablesTest {
 
     private final List<String> lines = new ArrayList<>();
 
-    /** Returns images of one row each, ordered by schema version, because a database is never downgraded. */
+    /** Returns images of one row each. */
     private static List<StateImage> samples() {
         TopicConfig config = new TopicConfig(
                 Optional.of(Duration.ofMillis(5)), OptionalLong.of(6), OptionalInt.of(7), Optional.of(false));
@@ -179,7 +190,21 @@ class StoredTablesTest {
                                 new OccurrenceCursor(7, 5, 6),
                                 Optional.of(new ScheduleProgress.Occurrence(8, 9, 10)))),
                 row(AppendedOccurrences.TABLE, new PartitionId(1, 2), 3L),
-                row(KafkaGroupState.IDS, "_3A", ":"));
+                row(KafkaGroupState.IDS, "_3A", ":"),
+                row(KafkaGroupState.EPOCHS, 1, 2L),
+                row(LogGaps.LOST, new Place(PARTITION, 3), 4L),
+                row(LogGaps.ACCEPTED, new Place(PARTITION, 3), 4L),
+                row(GroupFences.TABLE, 1, 2L),
+                row(IdleTimes.SERVICE_TIME, ONLY, 1L),
+                row(ScheduleState.REVISION, ONLY, 1L),
+                row(TopicKeys.ENCRYPTION, ONLY, new TopicKeys.Encryption(-2, false)),
+                row(TopicKeys.ENCRYPTION, ONLY, new TopicKeys.Encryption(-2, true)),
+                row(RetentionHoldState.TABLE, ONLY, new RetentionHoldState.Hold(2, true)),
+                row(
+                        StoreState.TABLE,
+                        ONLY,
+                        new StoreState.Row(1, 2, 3, new CommitSnapshotCommand(4, 5, 6), new StoreState.Origin(7, 8))),
+                row(AppliedChecksum.TABLE, ONLY, -1L));
     }
 
     private static <K, V> StateImage row(StateTable<K, V> table, K key, V value) {
@@ -197,21 +222,41 @@ class StoredTablesTest {
                         table -> samples().stream().anyMatch(row -> tableOf(row).equals(table)));
     }
 
+    /** The file has the samples as the releases up to 0.6.0 encoded them, each in the oldest version that can hold it. */
+    @Test
+    void imagesOfEarlierReleasesAreRead() throws IOException {
+        List<StateImage> images = new ArrayList<>();
+        for (String hex : resource("released-images.txt").lines().toList()) {
+            images.add(decoded(HexFormat.of().parseHex(hex)));
+        }
+
+        assertThat(samples()).containsSubsequence(images);
+    }
+
     @Test
     void rowsAndSchemaScriptsKeepTheirStoredForm(@TempDir Path directory) throws IOException, SQLException {
-        try (CheckpointStore store = DerbyCheckpointStore.open(directory)) {
-            store.replace(StateImage.EMPTY);
-            try (DerbyDatabase database = new DerbyDatabase(directory.resolve(DerbyCheckpointStore.DATABASE))) {
-                for (StateImage sample : samples()) {
-                    lines.add(tableOf(sample).toString());
-                    describeSnapshot(sample);
-                    store.replace(sample);
-                    assertThat(store.load()).isEqualTo(sample);
-                    database.transact(connection -> {
-                        describeRow(connection, tableOf(sample));
-                        return null;
-                    });
+        try (CheckpointStore store = DerbyCheckpointStore.open(directory);
+                DerbyDatabase database = new DerbyDatabase(directory.resolve(DerbyCheckpointStore.DATABASE))) {
+            for (StateImage sample : samples()) {
+                StateTable<?, ?> table = tableOf(sample);
+                lines.add(table.toString());
+                StateImage previous = atLevel(sample, FeatureLevels.RELEASE_0_6);
+                StateImage current = atLevel(sample, FeatureLevels.NEWEST);
+                describe("snapshot", encoded(current));
+                describe("snapshot for 0.6.0", checksum(encoded(previous)));
+                if (NumberRows.TABLES.contains(table)) {
+                    describe(
+                            "numbers for 0.6.0",
+                            new TreeMap<>(NumberRows.fold(sample).rows(FeatureLevel.NUMBERS)).toString());
+                    store.replace(previous);
+                    assertThat(store.load()).isEqualTo(previous);
                 }
+                store.replace(current);
+                assertThat(store.load()).isEqualTo(current);
+                database.transact(connection -> {
+                    describeRow(connection, table);
+                    return null;
+                });
             }
         }
         for (int version = 1; version <= Schema.VERSION; version++) {
@@ -223,16 +268,23 @@ class StoredTablesTest {
                 .containsExactlyElementsOf(resource("stored-tables.txt").lines().toList());
     }
 
-    private void describeSnapshot(StateImage sample) throws IOException {
+    private static StateImage atLevel(StateImage image, long level) {
+        return image.with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, level));
+    }
+
+    /** Returns the image's bytes in hexadecimal, after checking that they decode to the same image. */
+    private static String encoded(StateImage image) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        StateImageCodec.encode(sample, new DataOutputStream(bytes));
-        describe("snapshot", HexFormat.of().formatHex(bytes.toByteArray()));
-        assertThat(StateImageCodec.decode(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))))
-                .isEqualTo(sample);
+        StateImageCodec.encode(image, new DataOutputStream(bytes));
+        assertThat(decoded(bytes.toByteArray())).isEqualTo(image);
+        return HexFormat.of().formatHex(bytes.toByteArray());
+    }
+
+    private static StateImage decoded(byte[] bytes) throws IOException {
+        return StateImageCodec.decode(new DataInputStream(new ByteArrayInputStream(bytes)));
     }
 
     private void describeRow(Connection connection, StateTable<?, ?> table) throws SQLException {
-        describe("schema", String.valueOf(Schema.version(connection)));
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT * FROM " + table)) {
             assertThat(row.next()).isTrue();

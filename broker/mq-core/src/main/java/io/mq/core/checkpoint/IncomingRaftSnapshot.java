@@ -6,7 +6,6 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.state.ShardState;
-import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.log.SegmentName;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.storage.SegmentFile;

@@ -8,7 +8,6 @@ import io.mq.core.file.NumberedFile;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.message.topic.Topic;
-import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.log.LogGap;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.table.StateImage;

@@ -18,8 +18,8 @@ import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
 import io.mq.core.state.deduplication.DeduplicationIds;
 import io.mq.core.state.log.LogGap;
+import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.producer.KafkaSequences;
 import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.table.StateImage;
@@ -161,16 +161,12 @@ final class RestoreLoss {
             }
         }
         all.removeIf(gap -> !image.rows(Logs.LOGS).containsKey(gap.partition()));
-        Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-        LogGap.replaceAll(numbers, all);
         Map<DeduplicationIds.Key, ByteBuffer> ids = new HashMap<>(image.rows(DeduplicationIds.PAGES));
         var sequences = new HashMap<>(image.rows(ProducerStates.SEQUENCES));
         Predicate<Place> isLost = place -> gaps.stream().anyMatch(gap -> gap.contains(place));
         DeduplicationIds.forgetLost(ids, isLost);
         KafkaSequences.forgetLost(sequences, isLost);
-        return image.with(FeatureLevel.NUMBERS, numbers)
-                .with(DeduplicationIds.PAGES, ids)
-                .with(ProducerStates.SEQUENCES, sequences);
+        return LogGaps.withGaps(image, all).with(DeduplicationIds.PAGES, ids).with(ProducerStates.SEQUENCES, sequences);
     }
 
     /**

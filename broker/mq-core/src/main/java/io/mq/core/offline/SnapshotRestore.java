@@ -167,7 +167,7 @@ public final class SnapshotRestore {
         List<StateImage> images = new ArrayList<>();
         for (Manifest.ShardFiles shard : manifest.shards()) {
             StateImage image = readImage(shard.image());
-            if (image.rows(FeatureLevel.NUMBERS).getOrDefault(FeatureLevel.LEVEL, 0L) > FeatureLevels.NEWEST) {
+            if (FeatureLevel.of(image) > FeatureLevels.NEWEST) {
                 throw new StartupException(
                         StartupFailure.NEWER_DATA_FORMAT,
                         "snapshot %s was taken by mq %s; restore it with that version or a newer one"

@@ -1,9 +1,9 @@
 package io.mq.core.offline;
 
+import io.mq.core.checkpoint.StateImageCodec;
 import io.mq.core.objectstore.History;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoredObject;
-import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.table.StateImage;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;

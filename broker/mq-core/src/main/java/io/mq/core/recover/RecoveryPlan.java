@@ -1,8 +1,8 @@
 package io.mq.core.recover;
 
+import io.mq.core.checkpoint.StateImageCodec;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
-import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.table.StateImage;
 import java.io.DataInput;
 import java.io.DataOutput;

@@ -15,6 +15,8 @@ import io.mq.core.journal.JournalSalvage;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.state.ShardState;
+import io.mq.core.state.log.LogGap;
+import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.store.RetentionHoldState;
@@ -292,7 +294,7 @@ final class ShardDraft {
             step.accept(state);
             StateDelta delta = state.takeDelta(image.applied()).orElseThrow();
             image = new StateImage(image.applied(), delta.nextTopicId(), image.tables());
-            delta.tables().keySet().forEach(table -> save(delta, table));
+            delta.tables().keySet().forEach(table -> image = image.withChanges(table, delta));
         } finally {
             storage.files().close();
         }
@@ -315,11 +317,8 @@ final class ShardDraft {
         }
     }
 
-    private <K, V> void save(StateDelta delta, StateTable<K, V> table) {
-        edit(table, rows -> {
-            rows.keySet().removeAll(delta.of(table).removed());
-            rows.putAll(delta.of(table).put());
-        });
+    void recordGaps(List<LogGap> gaps) {
+        image = LogGaps.withGaps(image, gaps);
     }
 
     <K, V> void edit(StateTable<K, V> table, Consumer<Map<K, V>> editor) {
@@ -330,7 +329,7 @@ final class ShardDraft {
 
     StateImage finish(int nextTopicId) {
         if (!isComplete) {
-            edit(FeatureLevel.NUMBERS, RetentionHoldState::markGroupsLost);
+            image = RetentionHoldState.withGroupsLost(image);
         }
         if (!isComplete && !hasWholeCheckpoint()) {
             // The feature level may be lost too. The segments may need the newest, and so may the clients.

@@ -27,7 +27,6 @@ import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.log.LogGap;
 import io.mq.core.state.log.Logs;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.producer.KafkaSequences;
 import io.mq.core.state.producer.ProducerStates;
 import io.mq.core.state.queue.Backlogs;
@@ -327,7 +326,7 @@ final class ShardRepair {
                                         Math.min(cleanedEnd, result.state().end()), 0, 0, 0));
                     }
                 }));
-        shard.edit(FeatureLevel.NUMBERS, rows -> LogGap.replaceAll(rows, gaps()));
+        shard.recordGaps(gaps());
         shard.edit(
                 Backlogs.PAGES, rows -> rows.keySet().removeIf(page -> !keepsBacklog(page.group(), page.partition())));
         shard.edit(GroupOffsets.OFFSETS, rows -> {

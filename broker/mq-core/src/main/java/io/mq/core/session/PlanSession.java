@@ -391,7 +391,7 @@ public final class PlanSession {
                             "lost offset",
                             "Readers pass {}, so older values of the lost keys may reappear.");
                     Stream<String> subject = Stream.concat(
-                            Stream.of("accept gaps"), gaps.stream().map(LogGap::acceptanceRow));
+                            Stream.of("accept gaps"), gaps.stream().map(LogGap::toString));
                     return Planned.of(gaps, Plan.of(subject, List.of(effect), ""));
                 }),
                 planned -> session.topics().acceptGaps(topic, false));

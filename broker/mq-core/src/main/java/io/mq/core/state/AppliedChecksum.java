@@ -8,11 +8,13 @@ import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.transaction.TransactionResult;
 import io.mq.core.command.transaction.TransactionResult.CommittedBatch;
 import io.mq.core.message.topic.Topic;
-import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.SingleRow;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.TableChanges;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -32,7 +34,7 @@ import java.util.TreeMap;
  */
 public final class AppliedChecksum implements StatePart {
 
-    private static final String NUMBER = "applied_checksum";
+    public static final StateTable<SingleRow.Key, Long> TABLE = StateTable.singleNumber("applied_checksum");
 
     /**
      * A replica remembers its checksum once per this many entries. Replicas are rarely at the same index at the same
@@ -49,6 +51,7 @@ public final class AppliedChecksum implements StatePart {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
     private final FeatureLevel level;
+    private final TableChanges<SingleRow.Key, Long> changes = new TableChanges<>();
 
     /** The sampled checksums, by entry index. Guarded by {@code this}. */
     private final NavigableMap<Long, Long> samples = new TreeMap<>();
@@ -150,22 +153,17 @@ public final class AppliedChecksum implements StatePart {
     }
 
     @Override
-    public void addHandlers(CommandHandlers handlers) {
-        // The checksum is updated for every entry, and has no commands of its own.
-    }
-
-    @Override
     public synchronized void load(StateImage image) {
-        Long saved = image.rows(FeatureLevel.NUMBERS).get(NUMBER);
-        index = saved == null ? 0 : image.applied().index();
-        checksum = saved == null ? 0 : saved;
+        index = image.row(TABLE).isEmpty() ? 0 : image.applied().index();
+        checksum = image.row(TABLE).orElse(0L);
     }
 
     @Override
     public synchronized void takeChanges(StateDelta.Builder delta) {
         if (hasChanged) {
-            level.putNumber(NUMBER, checksum);
+            changes.put(SingleRow.Key.ONLY, checksum);
         }
+        delta.add(TABLE, changes.take());
         hasChanged = false;
         // Discard the results of commands that were applied outside a Raft entry, because other replicas do not have
         // them. Such results arise when a single node replays its local journal before it forms a cluster.

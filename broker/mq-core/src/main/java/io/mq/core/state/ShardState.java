@@ -21,6 +21,7 @@ import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.group.IdleTimes;
 import io.mq.core.state.kafka.AssignedTopics;
 import io.mq.core.state.kafka.KafkaGroupState;
+import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
@@ -72,8 +73,8 @@ public final class ShardState implements StateMachine {
     private final GroupRecords groups = new GroupRecords();
     private final FeatureLevel level = new FeatureLevel();
     private final AppliedChecksum checksum = new AppliedChecksum(level);
-    private final StoreState store = new StoreState(level);
-    private final RetentionHoldState retentionHold = new RetentionHoldState(level);
+    private final StoreState store = new StoreState();
+    private final RetentionHoldState retentionHold = new RetentionHoldState();
     private final AccessState access = new AccessState();
     private final ConnectionRecords connections = new ConnectionRecords();
     private final TopicKeys keys;
@@ -87,7 +88,7 @@ public final class ShardState implements StateMachine {
     private final CompactionRules compactionRules;
     private final KafkaGroupState kafkaGroups;
     private final AssignedTopics assignedTopics = new AssignedTopics();
-    private final IdleTimes idleTimes = new IdleTimes(level);
+    private final IdleTimes idleTimes = new IdleTimes();
     private final Transactions transactions = new Transactions();
     private final Transactors transactors = new Transactors();
 
@@ -108,14 +109,15 @@ public final class ShardState implements StateMachine {
         keys = new TopicKeys(catalog, level);
         logs = new Logs(directory, storage, producers, keys, () -> listener);
         offsets = new GroupOffsets(logs, keys, groups, transactions, this::backlogs, () -> listener);
-        groupFences = new GroupFences(level, offsets);
+        groupFences = new GroupFences(offsets);
         backlogs = new Backlogs(catalog, logs, offsets, level, () -> listener);
         delayIndexes = new DelayIndexes(catalog, logs, level);
         deduplicationIds = new DeduplicationIds(catalog::find);
-        schedules = new ScheduleState(catalog, keys, level);
+        schedules = new ScheduleState(catalog, keys);
         occurrences = new AppendedOccurrences(catalog, logs);
-        kafkaGroups = new KafkaGroupState(level, logs, offsets, backlogs);
-        compactions = new Compactions(catalog, logs, level);
+        kafkaGroups = new KafkaGroupState(logs, offsets, backlogs);
+        LogGaps gaps = new LogGaps();
+        compactions = new Compactions(catalog, logs, gaps);
         compactionRules = new CompactionRules(catalog, logs, groups, offsets, backlogs, compactions);
         logs.usedBy(backlogs);
         logs.usedBy(delayIndexes);
@@ -129,8 +131,7 @@ public final class ShardState implements StateMachine {
                 transactors,
                 producers,
                 logs,
-                // Keep these two in this order. At a checkpoint, AppliedChecksum writes its value into FeatureLevel's
-                // table, which must happen before FeatureLevel reports that table's changes.
+                gaps,
                 checksum,
                 level,
                 store,
@@ -148,7 +149,7 @@ public final class ShardState implements StateMachine {
                 deduplicationIds,
                 schedules,
                 occurrences,
-                new Placements(level)));
+                new Placements()));
         parts.forEach(part -> part.addHandlers(handlers));
         new TransactionHandlers(this).addTo(handlers);
         handlers.on(BarrierCommand.class, barrier -> true).on(PaddingCommand.class, padding -> true);

@@ -6,11 +6,13 @@ import io.mq.core.state.connection.ConnectionRecords;
 import io.mq.core.state.deduplication.DeduplicationIds;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
+import io.mq.core.state.group.GroupFences;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.group.GroupRecords;
 import io.mq.core.state.group.IdleTimes;
 import io.mq.core.state.kafka.AssignedTopics;
 import io.mq.core.state.kafka.KafkaGroupState;
+import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.producer.ProducerStates;
@@ -19,6 +21,8 @@ import io.mq.core.state.queue.DelayIndexes;
 import io.mq.core.state.queue.PriorityIndex;
 import io.mq.core.state.schedule.AppendedOccurrences;
 import io.mq.core.state.schedule.ScheduleState;
+import io.mq.core.state.store.RetentionHoldState;
+import io.mq.core.state.store.StoreState;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.state.topic.Placements;
@@ -29,7 +33,6 @@ import java.util.List;
 /** The list of all checkpoint tables. */
 public final class StateTables {
 
-    /** All tables, in the order in which a snapshot encodes them. Add new tables only at the end. */
     public static final List<StateTable<?, ?>> ALL = List.of(
             Catalog.TOPICS,
             Logs.LOGS,
@@ -59,7 +62,17 @@ public final class StateTables {
             ScheduleState.DECLARED,
             ScheduleState.PROGRESS,
             AppendedOccurrences.TABLE,
-            KafkaGroupState.IDS);
+            KafkaGroupState.IDS,
+            KafkaGroupState.EPOCHS,
+            LogGaps.LOST,
+            LogGaps.ACCEPTED,
+            GroupFences.TABLE,
+            IdleTimes.SERVICE_TIME,
+            ScheduleState.REVISION,
+            TopicKeys.ENCRYPTION,
+            RetentionHoldState.TABLE,
+            StoreState.TABLE,
+            AppliedChecksum.TABLE);
 
     private StateTables() {}
 }

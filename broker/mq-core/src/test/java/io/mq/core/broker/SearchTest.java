@@ -19,7 +19,7 @@ import io.mq.core.search.Findings;
 import io.mq.core.search.Query;
 import io.mq.core.search.Window;
 import io.mq.core.state.log.LogGap;
-import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.table.StateImage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,9 +144,7 @@ class SearchTest {
 
         fixture.close();
         StateImage image = fixture.store().load();
-        Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-        LogGap.replaceAll(numbers, List.of(new LogGap(new PartitionId(1, 0), 1, 2)));
-        fixture.replace(image.with(FeatureLevel.NUMBERS, numbers));
+        fixture.replace(LogGaps.withGaps(image, List.of(new LogGap(new PartitionId(1, 0), 1, 2))));
         broker = fixture.start();
         assertThat(allPages("", 9, Window.ALL, Direction.NEWEST)).containsExactly("m2", "m0");
         assertThat(allPages("", 9, Window.ALL, Direction.OLDEST)).containsExactly("m0", "m2");

@@ -28,8 +28,8 @@ import io.mq.core.queue.lease.Worker;
 import io.mq.core.queue.maintenance.Purged;
 import io.mq.core.queue.settle.Settlement.Action;
 import io.mq.core.state.log.LogGap;
+import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
 import java.time.Duration;
@@ -404,11 +404,7 @@ class DamagedMessagesTest extends QueueFixture {
 
     private void reportGap(String topic, long start, long end) throws IOException {
         LogGap gap = new LogGap(queues().state().requireTopic(topic).partition(0), start, end);
-        fixture.restartWith(image -> {
-            Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-            LogGap.replaceAll(numbers, List.of(gap));
-            return image.with(FeatureLevel.NUMBERS, numbers);
-        });
+        fixture.restartWith(image -> LogGaps.withGaps(image, List.of(gap)));
     }
 
     @ParameterizedTest

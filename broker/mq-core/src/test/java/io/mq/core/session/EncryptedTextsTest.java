@@ -9,6 +9,7 @@ import io.mq.batch.Records;
 import io.mq.core.backlog.Cause;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.broker.transaction.TransactionRequest;
+import io.mq.core.checkpoint.StateImageCodec;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.queue.RestoreQueueCommand.State;
@@ -26,10 +27,8 @@ import io.mq.core.queue.admin.Listing;
 import io.mq.core.queue.admin.ProgressTransfer.FailedMessage;
 import io.mq.core.queue.settle.Settlement;
 import io.mq.core.queue.settle.Settlement.Action;
-import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.kafka.KafkaOffset;
-import io.mq.core.state.part.FeatureLevel;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -207,7 +206,11 @@ class EncryptedTextsTest extends SessionFixture {
 
         restartWithKeys(KEY);
         awaitEncryption();
-        await().until(() -> fixture.store().load().rows(FeatureLevel.NUMBERS).containsKey(TopicKeys.TEXTS_ENCRYPTED));
+        await().until(() -> fixture.store()
+                .load()
+                .row(TopicKeys.ENCRYPTION)
+                .filter(TopicKeys.Encryption::areTextsEncrypted)
+                .isPresent());
 
         assertTextsOfConsumersAreReadable();
         assertThat(storedSecrets()).isEmpty();

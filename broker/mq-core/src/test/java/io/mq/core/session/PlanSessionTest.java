@@ -21,13 +21,11 @@ import io.mq.core.plan.Effect;
 import io.mq.core.plan.Plan;
 import io.mq.core.plan.Planned;
 import io.mq.core.state.log.LogGap;
-import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.log.LogGaps;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -374,11 +372,7 @@ class PlanSessionTest extends SessionFixture {
 
     private void loseOffsets(long start, long end) throws IOException {
         LogGap gap = new LogGap(admin.topics().describe("news").topic().partition(0), start, end);
-        fixture.restartWith(image -> {
-            Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-            LogGap.replaceAll(numbers, List.of(gap));
-            return image.with(FeatureLevel.NUMBERS, numbers);
-        });
+        fixture.restartWith(image -> LogGaps.withGaps(image, List.of(gap)));
         openSessions();
     }
 

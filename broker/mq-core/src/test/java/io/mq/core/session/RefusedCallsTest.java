@@ -25,7 +25,6 @@ import io.mq.core.plan.Confirmation;
 import io.mq.core.queue.lease.WorkRequest;
 import io.mq.core.state.StateTables;
 import io.mq.core.state.group.IdleTimes;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import java.io.IOException;
@@ -283,7 +282,7 @@ class RefusedCallsTest extends SessionFixture {
         StateImage after = fixture.store().load();
         for (StateTable<?, ?> table : StateTables.ALL) {
             // A background task tracks idle groups, and a refused call counts as a use.
-            if (!table.equals(IdleTimes.TABLE) && !table.equals(FeatureLevel.NUMBERS)) {
+            if (!table.equals(IdleTimes.TABLE) && !table.equals(IdleTimes.SERVICE_TIME)) {
                 assertThat(after.rows(table)).usingRecursiveComparison().isEqualTo(before.rows(table));
             }
         }

@@ -2,10 +2,10 @@ package io.mq.core.simulation;
 
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.checkpoint.StateImageCodec;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.file.SimulatedDisk;
-import io.mq.core.state.StateImageCodec;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.task.Action;

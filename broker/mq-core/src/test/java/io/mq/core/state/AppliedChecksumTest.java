@@ -13,7 +13,6 @@ import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.file.SimulatedDisk.Survival;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.topic.TopicConfig;
-import io.mq.core.state.part.FeatureLevel;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -101,6 +100,6 @@ class AppliedChecksumTest {
         replica.checkpoint(store);
 
         assertThat(replica.state().checksum().samples()).isEmpty();
-        assertThat(store.load().rows(FeatureLevel.NUMBERS)).containsOnlyKeys("feature_level");
+        assertThat(store.load().row(AppliedChecksum.TABLE)).isEmpty();
     }
 }

@@ -9,6 +9,7 @@ import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.checkpoint.StateImageCodec;
 import io.mq.core.command.Command;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.RaiseLevelCommand;

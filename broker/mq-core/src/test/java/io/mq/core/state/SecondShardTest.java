@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.mq.batch.Records;
 import io.mq.core.checkpoint.InMemoryCheckpointStore;
+import io.mq.core.checkpoint.StateImageCodec;
 import io.mq.core.command.BarrierCommand;
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.producer.AdoptProducerCommand;
 import io.mq.core.command.producer.OpenProducerCommand.Opened;
@@ -102,15 +101,13 @@ class SecondShardTest {
     }
 
     @Test
-    void placementOfExistingTopicIsCheckpointedAfterTheUpgrade() throws IOException {
-        InMemoryCheckpointStore store = new InMemoryCheckpointStore();
+    void placementThatTheFirstReleaseDidNotStoreIsInTheNextCheckpoint() throws IOException {
         Topic orders = put(topic(4, "orders", 7));
-        StateImage older = checkpoint(store);
-        assertThat(older.tables()).doesNotContainKey(Placements.BY_TOPIC);
+        StateImage older = checkpoint(new InMemoryCheckpointStore()).with(Placements.BY_TOPIC, Map.of());
+        InMemoryCheckpointStore store = new InMemoryCheckpointStore(older);
         fixture.close();
-        fixture = StateFixture.restore(fixture.disk(), older, 1);
 
-        fixture.apply(new RaiseLevelCommand(FeatureLevels.SCALE_OUT));
+        fixture = StateFixture.restore(fixture.disk(), older, 1);
 
         assertThat(checkpoint(store).rows(Placements.BY_TOPIC)).containsOnly(Map.entry(4, orders.placement()));
         fixture.apply(new DeleteTopicCommand(4));

@@ -30,7 +30,7 @@ import java.util.Optional;
 public final class AccessState implements StatePart {
 
     public static final StateTable<AccessEntry.Key, AccessEntry> ENTRIES =
-            StateTable.<AccessEntry.Key, AccessEntry>named("access_entry", 4, 7)
+            StateTable.<AccessEntry.Key, AccessEntry>named("access_entry")
                     .key("entry_type", BYTE, key -> key.type().number())
                     .key("name", TEXT, AccessEntry.Key::name)
                     .value("fields", BYTES, AccessEntry::fieldBytes)

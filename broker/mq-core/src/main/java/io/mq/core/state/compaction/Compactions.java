@@ -9,9 +9,9 @@ import io.mq.core.message.PartitionId;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.state.log.LogGap;
+import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Compactions implements StatePart {
 
     public static final StateTable<PartitionId, CompactionState> TABLE = StateTable.<PartitionId, CompactionState>named(
-                    "partition_compaction", 13, 17)
+                    "partition_compaction")
             .partitionKey(partition -> partition)
             .value("limit_offset", LONG, CompactionState::limit)
             .value("horizon", LONG, CompactionState::horizon)
@@ -45,14 +45,14 @@ public final class Compactions implements StatePart {
 
     private final Catalog catalog;
     private final Logs logs;
-    private final FeatureLevel numbers;
+    private final LogGaps gaps;
     private final Map<PartitionId, CompactionState> byPartition = new ConcurrentHashMap<>();
     private final TableChanges<PartitionId, CompactionState> changes = new TableChanges<>();
 
-    public Compactions(Catalog catalog, Logs logs, FeatureLevel numbers) {
+    public Compactions(Catalog catalog, Logs logs, LogGaps gaps) {
         this.catalog = catalog;
         this.logs = logs;
-        this.numbers = numbers;
+        this.gaps = gaps;
     }
 
     /** Returns empty if no replica can have removed a record of the partition by compaction. */
@@ -111,7 +111,7 @@ public final class Compactions implements StatePart {
                 .flatMap(log -> log.tier().acceptGap(command.start()))
                 .map(end -> new LogGap(partition, command.start(), end));
         gap.ifPresent(accepted -> {
-            numbers.putNumber(accepted.acceptanceRow(), accepted.end());
+            gaps.accept(accepted);
             // The row keeps queue groups away, which need a record at every offset.
             put(partition, find(partition).orElse(CompactionState.NONE));
         });

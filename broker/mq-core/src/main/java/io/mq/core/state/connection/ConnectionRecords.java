@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  */
 public final class ConnectionRecords implements StatePart {
 
-    public static final StateTable<Long, Claim> CLAIMS = StateTable.<Long, Claim>named("claim", 11, 15)
+    public static final StateTable<Long, Claim> CLAIMS = StateTable.<Long, Claim>named("claim")
             .derivedKey("id", LONG, id -> id)
             .packedValue("fields", Claim::pack)
             .readKeyedBy(Claim::id, row -> Claim.unpack(row.nextPacked()));

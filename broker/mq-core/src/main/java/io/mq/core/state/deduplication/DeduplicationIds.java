@@ -34,8 +34,7 @@ import java.util.stream.IntStream;
  */
 public final class DeduplicationIds implements StatePart {
     @SuppressWarnings("ByteBufferBackingArray") // A page spans its whole array.
-    public static final StateTable<Key, ByteBuffer> PAGES = StateTable.<Key, ByteBuffer>named(
-                    "deduplication_page", 14, 18)
+    public static final StateTable<Key, ByteBuffer> PAGES = StateTable.<Key, ByteBuffer>named("deduplication_page")
             .key("topic_id", INT, Key::topicId)
             .key("page_no", LONG, Key::number)
             .value("content", BYTES, ByteBuffer::array)

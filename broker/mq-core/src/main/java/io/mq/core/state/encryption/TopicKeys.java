@@ -1,5 +1,6 @@
 package io.mq.core.state.encryption;
 
+import static io.mq.core.state.table.ColumnType.BOOLEAN;
 import static io.mq.core.state.table.ColumnType.BYTES;
 import static io.mq.core.state.table.ColumnType.INT;
 import static io.mq.core.state.table.ColumnType.LONG;
@@ -16,9 +17,11 @@ import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StateMachineOnly;
 import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.SingleRow;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.StoredRow;
 import io.mq.core.state.table.TableChanges;
 import io.mq.core.state.topic.Catalog;
 import java.util.Collection;
@@ -34,7 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class TopicKeys implements StatePart {
 
     /** The checkpoint table of topic keys, by key id. */
-    public static final StateTable<Long, TopicKey> KEYS = StateTable.<Long, TopicKey>named("topic_key", 4, 8)
+    public static final StateTable<Long, TopicKey> KEYS = StateTable.<Long, TopicKey>named("topic_key")
             .key("key_id", LONG, id -> id)
             .value("topic_id", INT, TopicKey::topicId)
             .value("master_key_id", LONG, TopicKey::masterKeyId)
@@ -44,56 +47,58 @@ public final class TopicKeys implements StatePart {
                 return new TopicKey(row.nextInt(), id, row.nextLong(), row.nextBytes());
             });
 
-    private static final String MASTER_KEY = "master_key";
+    /** @param areTextsEncrypted whether the shard has no plain failure reasons or offset metadata left */
+    public record Encryption(long masterKeyId, boolean areTextsEncrypted) {}
 
-    /** The number that is present once the shard has no plain failure reasons or offset metadata left. */
-    public static final String TEXTS_ENCRYPTED = "texts_encrypted";
+    /** Empty while encryption is disabled. */
+    public static final StateTable<SingleRow.Key, Encryption> ENCRYPTION = StateTable.<Encryption>singleRow(
+                    "shard_encryption")
+            .value("master_key_id", LONG, Encryption::masterKeyId)
+            .value("texts_encrypted", BOOLEAN, Encryption::areTextsEncrypted)
+            .readAs(StoredRow::onlyKey, row -> new Encryption(row.nextLong(), row.nextBoolean()));
 
     /** The master key id that means that encryption is disabled. */
     private static final long NONE = 0;
 
     private final Catalog catalog;
-    private final FeatureLevel numbers;
+    private final FeatureLevel level;
     private final Map<Long, TopicKey> byId = new ConcurrentHashMap<>();
 
     /** The key that encrypts each topic's new batches, by topic id. A topic may have further keys. */
     private final Map<Integer, TopicKey> byTopic = new ConcurrentHashMap<>();
 
     private final TableChanges<Long, TopicKey> changes = new TableChanges<>();
-    private volatile long masterKeyId = NONE;
-    private volatile boolean areTextsEncrypted;
+    private final SingleRow<Encryption> encryption = new SingleRow<>(ENCRYPTION, new Encryption(NONE, false));
 
-    /** @param numbers the part of the state whose checkpoint table stores the master key id */
-    public TopicKeys(Catalog catalog, FeatureLevel numbers) {
+    public TopicKeys(Catalog catalog, FeatureLevel level) {
         this.catalog = catalog;
-        this.numbers = numbers;
+        this.level = level;
     }
 
     /** Returns the id of the current master key, or empty if encryption is disabled. */
     public Optional<Long> masterKeyId() {
-        long id = masterKeyId;
+        long id = encryption.get().masterKeyId;
         return id == NONE ? Optional.empty() : Optional.of(id);
     }
 
     /** Returns the master key id in a checkpoint, or empty if encryption is disabled. */
     public static Optional<Long> masterKeyId(StateImage image) {
-        return Optional.ofNullable(image.rows(FeatureLevel.NUMBERS).get(MASTER_KEY));
+        return image.row(ENCRYPTION).map(Encryption::masterKeyId).filter(id -> id != NONE);
     }
 
     /** Returns whether new texts of consumers must be encrypted. Older releases would show them as they are stored. */
     public boolean encryptsTexts() {
-        return masterKeyId != NONE && numbers.level() >= FeatureLevels.RELEASE_0_7;
+        return encryption.get().masterKeyId != NONE && level.level() >= FeatureLevels.RELEASE_0_7;
     }
 
     /** Returns whether the texts from before {@link #encryptsTexts} are encrypted too. */
     public boolean areTextsEncrypted() {
-        return areTextsEncrypted;
+        return encryption.get().areTextsEncrypted;
     }
 
     @StateMachineOnly
     public void markTextsEncrypted() {
-        areTextsEncrypted = true;
-        numbers.putNumber(TEXTS_ENCRYPTED, 1);
+        encryption.set(new Encryption(encryption.get().masterKeyId, true));
     }
 
     public Optional<TopicKey> find(long id) {
@@ -119,7 +124,7 @@ public final class TopicKeys implements StatePart {
      */
     public void requireStorable(int topicId, RecordBatch batch) {
         if (!batch.isEncrypted()) {
-            if (masterKeyId != NONE) {
+            if (encryption.get().masterKeyId != NONE) {
                 throw enabledMeanwhile();
             }
             return;
@@ -170,9 +175,8 @@ public final class TopicKeys implements StatePart {
     /** Sets the master key id. Returns the previous id, or 0 if there was none. */
     @StateMachineOnly
     public long use(long id) {
-        long before = masterKeyId;
-        masterKeyId = id;
-        numbers.putNumber(MASTER_KEY, id);
+        long before = encryption.get().masterKeyId;
+        encryption.set(new Encryption(id, areTextsEncrypted()));
         if (before == NONE && encryptsTexts() && catalog.topics().isEmpty()) {
             markTextsEncrypted();
         }
@@ -181,20 +185,19 @@ public final class TopicKeys implements StatePart {
 
     @Override
     public void load(StateImage image) {
-        masterKeyId = masterKeyId(image).orElse(NONE);
-        areTextsEncrypted = image.rows(FeatureLevel.NUMBERS).containsKey(TEXTS_ENCRYPTED);
+        encryption.load(image);
         image.rows(KEYS).values().forEach(this::put);
     }
 
     @Override
     public void takeChanges(StateDelta.Builder delta) {
         delta.add(KEYS, changes.take());
+        encryption.takeChanges(delta);
     }
 
     @Override
     public void clear() {
-        masterKeyId = NONE;
-        areTextsEncrypted = false;
+        encryption.clear();
         byId.clear();
         byTopic.clear();
     }

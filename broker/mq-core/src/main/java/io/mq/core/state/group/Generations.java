@@ -27,7 +27,7 @@ public final class Generations {
      * generations only in memory.
      */
     public static final StateTable<GroupOffset.Key, Long> LATEST = StateTable.<GroupOffset.Key, Long>named(
-                    "group_generation", 5, 9)
+                    "group_generation")
             .key("group_name", TEXT, GroupOffset.Key::group)
             .partitionKey(GroupOffset.Key::partition)
             .value("generation", LONG, generation -> generation)

@@ -2,38 +2,47 @@ package io.mq.core.state.group;
 
 import io.mq.core.command.group.DeleteFencedGroupCommand;
 import io.mq.core.command.group.DeleteGroupCommand;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
-import io.mq.core.state.part.FeatureLevel;
-import io.mq.core.state.part.NumbersPart;
-import io.mq.core.state.table.StateImage;
-import java.util.concurrent.atomic.AtomicLongArray;
+import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.ColumnType;
+import io.mq.core.state.table.Rows;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.StoredRow;
+import java.util.List;
 
 /**
  * Counts the {@link DeleteFencedGroupCommand}s that a shard has carried out. Groups share a fixed number of counters,
  * so that a deleted group leaves no row. Modified only by the state machine thread; any thread may read.
  */
-public final class GroupFences implements NumbersPart {
+public final class GroupFences implements StatePart {
 
     /** Part of the stored format. Concurrent deletions that share a counter must retry. */
     private static final int COUNTERS = 64;
 
-    private static final String PREFIX = "group_fence/";
+    public static final StateTable<Integer, Long> TABLE = StateTable.<Integer, Long>named("group_fence")
+            .key("counter", ColumnType.INT, counter -> counter)
+            .value("fence", ColumnType.LONG, fence -> fence)
+            .readAs(StoredRow::nextInt, StoredRow::nextLong);
 
-    private final FeatureLevel table;
     private final GroupOffsets offsets;
-    private final AtomicLongArray fences = new AtomicLongArray(COUNTERS);
+    private final Rows<Integer, Long> fences = new Rows<>(TABLE);
 
-    public GroupFences(FeatureLevel table, GroupOffsets offsets) {
-        this.table = table;
+    public GroupFences(GroupOffsets offsets) {
         this.offsets = offsets;
     }
 
     public long of(String group) {
-        return fences.get(counterOf(group));
+        return fences.getOrDefault(counterOf(group), 0L);
     }
 
     private static int counterOf(String group) {
         return Math.floorMod(group.hashCode(), COUNTERS);
+    }
+
+    @Override
+    public List<Rows<?, ?>> tables() {
+        return List.of(fences);
     }
 
     @Override
@@ -42,20 +51,22 @@ public final class GroupFences implements NumbersPart {
     }
 
     private boolean delete(DeleteFencedGroupCommand command) {
-        int counter = counterOf(command.group());
-        if (fences.get(counter) != command.fence()) {
+        if (of(command.group()) != command.fence()) {
             return false;
         }
         // Delete first, so that a reader who sees the new fence does not see the old group.
         offsets.delete(new DeleteGroupCommand(command.group()));
-        table.putNumber(PREFIX + counter, fences.incrementAndGet(counter));
+        fences.put(counterOf(command.group()), command.fence() + 1);
         return true;
     }
 
     @Override
-    public void load(StateImage image) {
-        for (int counter = 0; counter < COUNTERS; counter++) {
-            fences.set(counter, image.rows(FeatureLevel.NUMBERS).getOrDefault(PREFIX + counter, 0L));
-        }
+    public void clear() {
+        // The fences stay in force until load() replaces them.
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        // No fence belongs to a topic.
     }
 }

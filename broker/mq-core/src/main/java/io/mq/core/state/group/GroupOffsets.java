@@ -54,7 +54,7 @@ import java.util.stream.IntStream;
 public final class GroupOffsets implements StatePart {
 
     public static final StateTable<GroupOffset.Key, GroupOffset> OFFSETS =
-            StateTable.<GroupOffset.Key, GroupOffset>named("group_offset", 1, 1)
+            StateTable.<GroupOffset.Key, GroupOffset>named("group_offset")
                     .key("group_name", TEXT, GroupOffset.Key::group)
                     .partitionKey(GroupOffset.Key::partition)
                     .value("committed_offset", LONG, GroupOffset::offset)

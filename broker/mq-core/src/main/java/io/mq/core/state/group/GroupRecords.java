@@ -32,8 +32,7 @@ import java.util.stream.Stream;
  */
 public final class GroupRecords implements StatePart {
 
-    public static final StateTable<String, GroupRecord> GROUPS = StateTable.<String, GroupRecord>named(
-                    "consumer_group", 6, 10)
+    public static final StateTable<String, GroupRecord> GROUPS = StateTable.<String, GroupRecord>named("consumer_group")
             .key("group_name", TEXT, name -> name)
             .value("kind", TEXT, group -> group.kind().name())
             .value("created_at_ms", LONG, group -> group.createdAt().toEpochMilli())
@@ -42,7 +41,7 @@ public final class GroupRecords implements StatePart {
                     row -> new GroupRecord(row.nextText(), GroupRecord.Kind.valueOf(row.nextText()), row.nextTime()));
 
     public static final StateTable<String, StoredGroupSettings> SETTINGS =
-            StateTable.<String, StoredGroupSettings>named("group_settings", 7, 11)
+            StateTable.<String, StoredGroupSettings>named("group_settings")
                     .key("group_name", TEXT, name -> name)
                     .packedValue("settings", StoredGroupSettings::pack)
                     .readAs(StoredRow::nextText, row -> StoredGroupSettings.unpack(row.nextPacked()));

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class AssignedTopics implements StatePart {
 
     public static final StateTable<String, Set<String>> TABLE = StateTable.<String, Set<String>>named(
-                    "kafka_assignment", 15, 19)
+                    "kafka_assignment")
             .key("group_name", ColumnType.TEXT, name -> name)
             .packedValue("topics", (topics, out) -> out.addAll(new TreeSet<>(topics), out::add))
             .readAs(StoredRow::nextText, row -> unpack(row.nextPacked()));

@@ -1,6 +1,7 @@
 package io.mq.core.state.kafka;
 
 import static io.mq.core.state.table.ColumnType.BYTES;
+import static io.mq.core.state.table.ColumnType.INT;
 import static io.mq.core.state.table.ColumnType.LONG;
 import static io.mq.core.state.table.ColumnType.TEXT;
 
@@ -19,9 +20,9 @@ import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.queue.Backlogs;
+import io.mq.core.state.table.Rows;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
@@ -47,7 +48,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class KafkaGroupState implements StatePart {
 
     public static final StateTable<String, MembershipRecord> MEMBERSHIP = StateTable.<String, MembershipRecord>named(
-                    "kafka_membership", 12, 16)
+                    "kafka_membership")
             .key("record_key", TEXT, key -> key)
             .value("record_position", LONG, MembershipRecord::position)
             .value("content", BYTES, KafkaGroupState::contentOf)
@@ -55,31 +56,32 @@ public final class KafkaGroupState implements StatePart {
                     MembershipRecord::key,
                     row -> new MembershipRecord(row.nextText(), row.nextLong(), ByteBuffer.wrap(row.nextBytes())));
 
-    public static final StateTable<String, String> IDS = StateTable.<String, String>named("kafka_group_id", 16, 20)
+    public static final StateTable<String, String> IDS = StateTable.<String, String>named("kafka_group_id")
             .key("group_name", TEXT, name -> name)
             .value("group_id", TEXT, id -> id)
             .readAs(StoredRow::nextText, StoredRow::nextText);
 
-    /** The prefix of the epochs in {@link FeatureLevel#NUMBERS}. The shard's number follows. */
-    private static final String EPOCH = "kafka_coordinator/";
+    /** The latest epoch of each shard's coordinator, by that shard's number. */
+    public static final StateTable<Integer, Long> EPOCHS = StateTable.<Integer, Long>named("kafka_coordinator")
+            .key("shard", INT, shard -> shard)
+            .value("epoch", LONG, epoch -> epoch)
+            .readAs(StoredRow::nextInt, StoredRow::nextLong);
 
     /** The estimated heap cost of a record, excluding its content. */
     private static final int RECORD_BYTES = 250;
 
-    private final FeatureLevel numbers;
     private final Logs logs;
     private final GroupOffsets offsets;
     private final Backlogs backlogs;
 
-    private final Map<String, Long> epochs = new ConcurrentHashMap<>();
+    private final Rows<Integer, Long> epochs = new Rows<>(EPOCHS);
     private final NavigableMap<String, MembershipRecord> byKey = new ConcurrentSkipListMap<>();
     private final TableChanges<String, MembershipRecord> changes = new TableChanges<>();
     private final Map<String, String> ids = new ConcurrentHashMap<>();
     private final TableChanges<String, String> changedIds = new TableChanges<>();
     private final AtomicLong heapBytes = new AtomicLong();
 
-    public KafkaGroupState(FeatureLevel numbers, Logs logs, GroupOffsets offsets, Backlogs backlogs) {
-        this.numbers = numbers;
+    public KafkaGroupState(Logs logs, GroupOffsets offsets, Backlogs backlogs) {
         this.logs = logs;
         this.offsets = offsets;
         this.backlogs = backlogs;
@@ -93,7 +95,7 @@ public final class KafkaGroupState implements StatePart {
 
     /** Returns the latest epoch that this shard has seen of the given shard's coordinator, or 0. */
     public long epochOf(int shard) {
-        return epochs.getOrDefault(EPOCH + shard, 0L);
+        return epochs.getOrDefault(shard, 0L);
     }
 
     /** Returns the membership records in the order in which they were written. */
@@ -152,8 +154,7 @@ public final class KafkaGroupState implements StatePart {
                     Reason.COMMIT_FENCED, "another node has become the group's coordinator; send the request there");
         }
         if (coordinator.epoch() > latest) {
-            epochs.put(EPOCH + coordinator.shard(), coordinator.epoch());
-            numbers.putNumber(EPOCH + coordinator.shard(), coordinator.epoch());
+            epochs.put(coordinator.shard(), coordinator.epoch());
         }
     }
 
@@ -240,16 +241,13 @@ public final class KafkaGroupState implements StatePart {
     public void load(StateImage image) {
         image.rows(IDS).forEach(this::putId);
         image.rows(MEMBERSHIP).values().forEach(this::put);
-        image.rows(FeatureLevel.NUMBERS).forEach((name, number) -> {
-            if (name.startsWith(EPOCH)) {
-                epochs.put(name, number);
-            }
-        });
+        epochs.load(image);
     }
 
     @Override
     public void takeChanges(StateDelta.Builder delta) {
         delta.add(MEMBERSHIP, changes.take()).add(IDS, changedIds.take());
+        epochs.takeChanges(delta);
     }
 
     @Override

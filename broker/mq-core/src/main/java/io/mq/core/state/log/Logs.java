@@ -21,7 +21,6 @@ import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.part.CommandHandlers;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StateListener;
 import io.mq.core.state.part.StateMachineOnly;
 import io.mq.core.state.part.StatePart;
@@ -67,7 +66,7 @@ import java.util.stream.Collectors;
 public final class Logs implements StatePart {
 
     public static final StateTable<PartitionId, LogState> LOGS = StateTable.<PartitionId, LogState>named(
-                    "partition_log", 1, 1)
+                    "partition_log")
             .partitionKey(partition -> partition)
             .value("start_offset", LONG, LogState::start)
             .value("end_offset", LONG, LogState::end)
@@ -83,7 +82,7 @@ public final class Logs implements StatePart {
      * except for its {@link LogGap}s.
      */
     public static final StateTable<Place, TieredSegment> TIERED = StateTable.<Place, TieredSegment>named(
-                    "tiered_segment", 9, 13)
+                    "tiered_segment")
             .derivedKey("topic_id", INT, place -> place.log().topicId())
             .derivedKey("partition_no", INT, place -> place.log().partition())
             .derivedKey("base_offset", LONG, Place::offset)
@@ -443,7 +442,7 @@ public final class Logs implements StatePart {
                 tiered.getOrDefault(partition, List.of()).forEach(tier::add);
                 for (LogGap gap : gaps.getOrDefault(partition, List.of())) {
                     tier.addGap(gap.start(), gap.end());
-                    if (image.rows(FeatureLevel.NUMBERS).containsKey(gap.acceptanceRow())) {
+                    if (image.rows(LogGaps.ACCEPTED).containsKey(gap.place())) {
                         tier.acceptGap(gap.start());
                     }
                 }

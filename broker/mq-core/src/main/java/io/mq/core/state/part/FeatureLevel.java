@@ -15,7 +15,6 @@ import io.mq.core.state.table.StoredRow;
 import io.mq.core.state.table.TableChanges;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A shard's feature level, which restricts the shard to the commands and tables that all its nodes support. Modified
@@ -23,8 +22,8 @@ import java.util.Map;
  */
 public final class FeatureLevel implements StatePart {
 
-    /** The checkpoint table of named per-shard numbers, such as the feature level. Empty at the first feature level. */
-    public static final StateTable<String, Long> NUMBERS = StateTable.<String, Long>named("shard_number", 3, 6)
+    /** Has one row, {@link #LEVEL}, which every release looks for in this table. Empty at the first feature level. */
+    public static final StateTable<String, Long> NUMBERS = StateTable.<String, Long>named("shard_number")
             .key("name", TEXT, name -> name)
             .value("number_value", LONG, number -> number)
             .readAs(StoredRow::nextText, StoredRow::nextLong);
@@ -43,6 +42,12 @@ public final class FeatureLevel implements StatePart {
         migrations.add(new Migration(newLevel, migration));
     }
 
+    public static int of(StateImage image) {
+        return image.rows(NUMBERS)
+                .getOrDefault(LEVEL, (long) FeatureLevels.FIRST)
+                .intValue();
+    }
+
     public int level() {
         return level;
     }
@@ -59,7 +64,7 @@ public final class FeatureLevel implements StatePart {
                     .filter(migration -> level < migration.level && migration.level <= command.level())
                     .forEach(migration -> migration.change.run());
             level = command.level();
-            putNumber(LEVEL, level);
+            changes.put(LEVEL, (long) level);
         }
         return level;
     }
@@ -73,12 +78,6 @@ public final class FeatureLevel implements StatePart {
         }
     }
 
-    /** Records a named number, to be saved in {@link #NUMBERS} by the next checkpoint. */
-    @StateMachineOnly
-    public void putNumber(String name, long number) {
-        changes.put(name, number);
-    }
-
     /** Sets the newest level. Use this only for an empty shard that is not shared with other nodes. */
     @StateMachineOnly
     public void beginWithNewest() {
@@ -87,8 +86,7 @@ public final class FeatureLevel implements StatePart {
 
     @Override
     public void load(StateImage image) {
-        Map<String, Long> numbers = image.rows(NUMBERS);
-        level = numbers.getOrDefault(LEVEL, (long) FeatureLevels.FIRST).intValue();
+        level = of(image);
         requireKnown(level);
     }
 

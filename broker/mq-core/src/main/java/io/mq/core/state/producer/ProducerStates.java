@@ -43,15 +43,14 @@ import java.util.stream.Stream;
  */
 public final class ProducerStates implements StatePart {
 
-    public static final StateTable<Long, ProducerState> PRODUCERS = StateTable.<Long, ProducerState>named(
-                    "producer", 1, 2)
+    public static final StateTable<Long, ProducerState> PRODUCERS = StateTable.<Long, ProducerState>named("producer")
             .key("producer_id", LONG, id -> id)
             .value("epoch", INT, ProducerState::epoch)
             .value("last_used_ms", LONG, ProducerState::lastUsedMillis)
             .readKeyedBy(ProducerState::id, row -> new ProducerState(row.nextLong(), row.nextInt(), row.nextLong()));
 
     public static final StateTable<ProducerSequences.Key, ProducerSequences> SEQUENCES =
-            StateTable.<ProducerSequences.Key, ProducerSequences>named("producer_sequence", 1, 2)
+            StateTable.<ProducerSequences.Key, ProducerSequences>named("producer_sequence")
                     .key("producer_id", LONG, ProducerSequences.Key::producerId)
                     .partitionKey(ProducerSequences.Key::partition)
                     .value("next_sequence", INT, ProducerSequences::nextSequence)

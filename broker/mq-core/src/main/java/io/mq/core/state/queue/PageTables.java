@@ -17,7 +17,7 @@ final class PageTables {
 
     @SuppressWarnings("ByteBufferBackingArray") // Every page is a heap buffer that spans its whole array.
     static StateTable<PageKey, ByteBuffer> named(String name) {
-        return StateTable.<PageKey, ByteBuffer>named(name, 7, 11)
+        return StateTable.<PageKey, ByteBuffer>named(name)
                 .key("group_name", TEXT, PageKey::group)
                 .partitionKey(PageKey::partition)
                 .key("page_no", LONG, PageKey::number)

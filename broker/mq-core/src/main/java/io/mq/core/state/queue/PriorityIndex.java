@@ -5,16 +5,11 @@ import io.mq.batch.RecordBatch;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.state.log.LogUser;
-import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
-import io.mq.core.state.table.StateDelta;
-import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.Rows;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.StoredRow;
-import io.mq.core.state.table.TableChanges;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
 
 /**
  * Where the partitions of a shard may have messages of each priority. A partition without priorities has no entry.
@@ -22,27 +17,28 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class PriorityIndex implements StatePart, LogUser {
     public static final StateTable<PartitionId, PriorityRanges> TABLE = StateTable.<PartitionId, PriorityRanges>named(
-                    "partition_priority", 14, 18)
+                    "partition_priority")
             .partitionKey(partition -> partition)
             .packedValue("ranges", PriorityRanges::pack)
             .readAs(StoredRow::nextPartition, row -> PriorityRanges.unpack(row.nextPacked()));
 
-    private final Map<PartitionId, PriorityRanges> byPartition = new ConcurrentHashMap<>();
-    private final TableChanges<PartitionId, PriorityRanges> changes = new TableChanges<>();
+    private final Rows<PartitionId, PriorityRanges> byPartition = new Rows<>(TABLE);
 
     public PriorityRanges of(PartitionId partition) {
         return byPartition.getOrDefault(partition, PriorityRanges.EMPTY);
     }
 
     public long heapBytes() {
-        return byPartition.values().stream()
+        return byPartition.asMap().values().stream()
                 .mapToLong(PriorityRanges::heapBytes)
                 .sum();
     }
 
     @Override
     public void appended(PartitionId log, long baseOffset, RecordBatch batch) {
-        if (!log.isSide() && (batch.priorityMax() != Priority.DEFAULT || byPartition.containsKey(log))) {
+        if (!log.isSide()
+                && (batch.priorityMax() != Priority.DEFAULT
+                        || byPartition.find(log).isPresent())) {
             set(log, of(log).append(baseOffset, batch.priorityMax()));
         }
     }
@@ -53,12 +49,11 @@ public final class PriorityIndex implements StatePart, LogUser {
     }
 
     private void set(PartitionId partition, PriorityRanges ranges) {
-        if (ranges.equals(of(partition))) {
-            return;
+        if (ranges.isEmpty()) {
+            byPartition.remove(partition);
+        } else if (!ranges.equals(of(partition))) {
+            byPartition.put(partition, ranges);
         }
-        Optional<PriorityRanges> row = Optional.of(ranges).filter(some -> !some.isEmpty());
-        byPartition.compute(partition, (key, before) -> row.orElse(null));
-        changes.set(partition, row);
     }
 
     @Override
@@ -67,27 +62,12 @@ public final class PriorityIndex implements StatePart, LogUser {
     }
 
     @Override
-    public void addHandlers(CommandHandlers handlers) {
-        // The index follows the logs, and has no commands of its own.
-    }
-
-    @Override
-    public void load(StateImage image) {
-        byPartition.putAll(image.rows(TABLE));
-    }
-
-    @Override
-    public void takeChanges(StateDelta.Builder delta) {
-        delta.add(TABLE, changes.take());
-    }
-
-    @Override
-    public void clear() {
-        byPartition.clear();
+    public List<Rows<?, ?>> tables() {
+        return List.of(byPartition);
     }
 
     @Override
     public void removeTopic(Topic topic) {
-        topic.logs().forEach(log -> set(log, PriorityRanges.EMPTY));
+        topic.logs().forEach(byPartition::remove);
     }
 }

@@ -7,15 +7,12 @@ import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.ColumnType;
-import io.mq.core.state.table.StateDelta;
-import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.Rows;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.StoredRow;
-import io.mq.core.state.table.TableChanges;
 import io.mq.core.state.topic.Catalog;
 import java.io.IOException;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
 
 /**
  * The sequence number of the last occurrence that each of a shard's partitions has appended. Modified only by the state
@@ -23,16 +20,14 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class AppendedOccurrences implements StatePart {
 
-    public static final StateTable<PartitionId, Long> TABLE = StateTable.<PartitionId, Long>named(
-                    "appended_occurrence", 16, 20)
+    public static final StateTable<PartitionId, Long> TABLE = StateTable.<PartitionId, Long>named("appended_occurrence")
             .partitionKey(partition -> partition)
             .value("sequence_no", ColumnType.LONG, sequence -> sequence)
             .readAs(StoredRow::nextPartition, StoredRow::nextLong);
 
     private final Catalog catalog;
     private final Logs logs;
-    private final Map<PartitionId, Long> byPartition = new ConcurrentHashMap<>();
-    private final TableChanges<PartitionId, Long> changes = new TableChanges<>();
+    private final Rows<PartitionId, Long> byPartition = new Rows<>(TABLE);
 
     public AppendedOccurrences(Catalog catalog, Logs logs) {
         this.catalog = catalog;
@@ -42,6 +37,11 @@ public final class AppendedOccurrences implements StatePart {
     /** Returns 0 if the partition has no occurrence. */
     public long lastSequence(PartitionId partition) {
         return byPartition.getOrDefault(partition, 0L);
+    }
+
+    @Override
+    public List<Rows<?, ?>> tables() {
+        return List.of(byPartition);
     }
 
     @Override
@@ -62,31 +62,12 @@ public final class AppendedOccurrences implements StatePart {
     /** Records that the log has the command's batch. {@code mq recover} calls this after it has rebuilt the log. */
     public void markAppended(AppendOccurrencesCommand command) {
         if (logs.find(command.partition()).isPresent()) {
-            changes.put(command.partition(), byPartition.merge(command.partition(), command.through(), Math::max));
+            byPartition.put(command.partition(), Math.max(lastSequence(command.partition()), command.through()));
         }
-    }
-
-    @Override
-    public void load(StateImage image) {
-        byPartition.putAll(image.rows(TABLE));
-    }
-
-    @Override
-    public void takeChanges(StateDelta.Builder delta) {
-        delta.add(TABLE, changes.take());
-    }
-
-    @Override
-    public void clear() {
-        byPartition.clear();
     }
 
     @Override
     public void removeTopic(Topic topic) {
-        for (int i = 0; i < topic.partitions(); i++) {
-            if (byPartition.remove(topic.partition(i)) != null) {
-                changes.remove(topic.partition(i));
-            }
-        }
+        topic.logs().forEach(byPartition::remove);
     }
 }

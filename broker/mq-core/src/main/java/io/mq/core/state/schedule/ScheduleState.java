@@ -11,9 +11,9 @@ import io.mq.core.message.schedule.ScheduleKey;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.part.CommandHandlers;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.ColumnType;
+import io.mq.core.state.table.SingleRow;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
@@ -42,26 +42,25 @@ public final class ScheduleState implements StatePart {
             .packedValue("content", ScheduleProgress::pack)
             .readAs(ScheduleState::keyOf, row -> ScheduleProgress.unpack(row.nextPacked()));
 
-    private static final String REVISION = "schedule_revision";
+    public static final StateTable<SingleRow.Key, Long> REVISION = StateTable.singleNumber("schedule_revision");
 
     private final Catalog catalog;
     private final TopicKeys keys;
-    private final FeatureLevel numbers;
     private final NavigableMap<ScheduleKey, StoredSchedule> byKey = new TreeMap<>();
     private final Totals<Integer> heapBytesByTopic = new Totals<>();
     private final TableChanges<ScheduleKey, Schedule> declaredChanges = new TableChanges<>();
     private final TableChanges<ScheduleKey, ScheduleProgress> progressChanges = new TableChanges<>();
+    private final TableChanges<SingleRow.Key, Long> revisionChanges = new TableChanges<>();
     private long revision;
     private long plainBytes;
 
-    public ScheduleState(Catalog catalog, TopicKeys keys, FeatureLevel numbers) {
+    public ScheduleState(Catalog catalog, TopicKeys keys) {
         this.catalog = catalog;
         this.keys = keys;
-        this.numbers = numbers;
     }
 
     private static <V> StateTable.Builder<ScheduleKey, V> table(String name) {
-        return StateTable.<ScheduleKey, V>named(name, 16, 20)
+        return StateTable.<ScheduleKey, V>named(name)
                 .key("topic_id", ColumnType.INT, ScheduleKey::topicId)
                 .key("name", ColumnType.TEXT, ScheduleKey::name);
     }
@@ -163,7 +162,7 @@ public final class ScheduleState implements StatePart {
     }
 
     private long nextRevision() {
-        numbers.putNumber(REVISION, ++revision);
+        revisionChanges.put(SingleRow.Key.ONLY, ++revision);
         return revision;
     }
 
@@ -198,7 +197,7 @@ public final class ScheduleState implements StatePart {
         // A checkpoint that 'mq recover' has salvaged may lack rows of any table.
         revision = image.rows(PROGRESS).values().stream()
                 .mapToLong(ScheduleProgress::revision)
-                .reduce(image.rows(FeatureLevel.NUMBERS).getOrDefault(REVISION, 0L), Math::max);
+                .reduce(image.row(REVISION).orElse(0L), Math::max);
         ScheduleProgress lost = ScheduleProgress.startingAt(0, 0);
         image.rows(DECLARED)
                 .forEach((key, schedule) -> index(schedule, image.rows(PROGRESS).getOrDefault(key, lost)));
@@ -208,6 +207,7 @@ public final class ScheduleState implements StatePart {
     public void takeChanges(StateDelta.Builder delta) {
         delta.add(DECLARED, declaredChanges.take());
         delta.add(PROGRESS, progressChanges.take());
+        delta.add(REVISION, revisionChanges.take());
     }
 
     @Override

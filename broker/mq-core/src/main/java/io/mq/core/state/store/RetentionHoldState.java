@@ -3,57 +3,62 @@ package io.mq.core.state.store;
 import io.mq.core.command.store.ResumeRetentionCommand;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
-import io.mq.core.state.part.FeatureLevel;
-import io.mq.core.state.part.NumbersPart;
+import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.ColumnType;
+import io.mq.core.state.table.Rows;
+import io.mq.core.state.table.SingleRow;
 import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.StoredRow;
 import io.mq.core.state.topic.Catalog;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 
 /**
  * Records which topics are exempt from retention after a restore or recovery. Each shard has its own record, because a
  * shard's leader may have an outdated replica of the catalog. Modified only by the state machine thread; any thread may
  * read.
  */
-public final class RetentionHoldState implements NumbersPart {
+public final class RetentionHoldState implements StatePart {
 
-    private static final String NUMBER = "retention_hold";
-    private static final String GROUPS_LOST = "retention_hold_groups_lost";
+    /** @param lastTopicId topics up to this id are on hold; 0 if there is no hold */
+    public record Hold(int lastTopicId, boolean mayLackGroups) {}
 
-    private final FeatureLevel table;
+    public static final StateTable<SingleRow.Key, Hold> TABLE = StateTable.<Hold>singleRow("retention_hold")
+            .value("last_topic_id", ColumnType.INT, Hold::lastTopicId)
+            .value("may_lack_groups", ColumnType.BOOLEAN, Hold::mayLackGroups)
+            .readAs(StoredRow::onlyKey, row -> new Hold(row.nextInt(), row.nextBoolean()));
 
-    /** Topics up to this id are on hold. Zero if there is no hold. */
-    private volatile long lastTopicId;
+    private static final Hold NONE = new Hold(0, false);
 
-    private volatile boolean mayLackGroups;
-
-    public RetentionHoldState(FeatureLevel table) {
-        this.table = table;
-    }
+    private final SingleRow<Hold> hold = new SingleRow<>(TABLE, NONE);
 
     /** Returns an image in which all existing topics are on hold. Topics that are created later are not. */
     public static StateImage withHold(StateImage image) {
-        Map<String, Long> rows = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-        rows.put(NUMBER, (long) image.rows(Catalog.TOPICS).keySet().stream().reduce(0, Math::max));
-        return image.with(FeatureLevel.NUMBERS, rows);
+        int lastTopicId = image.rows(Catalog.TOPICS).keySet().stream().reduce(0, Math::max);
+        return image.withRow(TABLE, new Hold(lastTopicId, image.row(TABLE).orElse(NONE).mayLackGroups));
     }
 
-    /** Records among the rows of {@link FeatureLevel#NUMBERS} that a recovery may have lost groups. */
-    public static void markGroupsLost(Map<String, Long> numbers) {
-        numbers.put(GROUPS_LOST, 1L);
+    /** Returns an image which records that a recovery may have lost groups. */
+    public static StateImage withGroupsLost(StateImage image) {
+        return image.withRow(TABLE, new Hold(image.row(TABLE).orElse(NONE).lastTopicId, true));
     }
 
     /** Returns whether a message that all known groups have settled may still be needed by a lost group. */
     public boolean mayLackGroups() {
-        return mayLackGroups;
+        return hold.get().mayLackGroups;
     }
 
     public boolean isActive() {
-        return lastTopicId > 0;
+        return hold.get().lastTopicId > 0;
     }
 
     public boolean covers(Topic topic) {
-        return topic.id() <= lastTopicId;
+        return topic.id() <= hold.get().lastTopicId;
+    }
+
+    @Override
+    public List<Rows<?, ?>> tables() {
+        return List.of(hold);
     }
 
     @Override
@@ -65,18 +70,17 @@ public final class RetentionHoldState implements NumbersPart {
         if (!isActive()) {
             return false;
         }
-        lastTopicId = 0;
-        table.putNumber(NUMBER, 0);
-        if (mayLackGroups) {
-            mayLackGroups = false;
-            table.putNumber(GROUPS_LOST, 0);
-        }
+        hold.set(NONE);
         return true;
     }
 
     @Override
-    public void load(StateImage image) {
-        lastTopicId = image.rows(FeatureLevel.NUMBERS).getOrDefault(NUMBER, 0L);
-        mayLackGroups = image.rows(FeatureLevel.NUMBERS).getOrDefault(GROUPS_LOST, 0L) != 0;
+    public void clear() {
+        // The hold stays in force until load() replaces it.
+    }
+
+    @Override
+    public void removeTopic(Topic topic) {
+        // Topic ids are not reused, so the hold cannot pass to a new topic.
     }
 }

@@ -1,18 +1,21 @@
 package io.mq.core.state.store;
 
+import static io.mq.core.state.table.ColumnType.LONG;
+
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.store.BeginStoreEpochCommand;
 import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.command.store.CutCommand;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
-import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.part.StateMachineOnly;
 import io.mq.core.state.part.StatePart;
-import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.Rows;
+import io.mq.core.state.table.SingleRow;
 import io.mq.core.state.table.StateImage;
-import java.util.HashMap;
-import java.util.Map;
+import io.mq.core.state.table.StateTable;
+import io.mq.core.state.table.StoredRow;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -22,81 +25,74 @@ import java.util.function.BiConsumer;
  */
 public final class StoreState implements StatePart {
 
-    private static final String PREFIX = "store_";
-    private static final String HISTORY = PREFIX + "history";
-    private static final String EPOCH = PREFIX + "epoch";
-    private static final String CUT = PREFIX + "cut";
-    private static final String SNAPSHOT_EPOCH = PREFIX + "snapshot_epoch";
-    private static final String SNAPSHOT_NUMBER = PREFIX + "snapshot_number";
-    private static final String SNAPSHOT_TIME = PREFIX + "snapshot_time";
-    private static final String RESTORED_HISTORY = PREFIX + "restored_history";
-    private static final String RESTORED_NUMBER = PREFIX + "restored_number";
-
     /** The snapshot of another history from which this history was restored. */
     public record Origin(long historyId, long number) {}
 
-    private final FeatureLevel table;
-    private volatile Map<String, Long> numbers = Map.of();
+    /** Snapshots are numbered from 1, so a snapshot or origin with the number 0 is absent. */
+    public record Row(long historyId, long epoch, long lastCut, CommitSnapshotCommand snapshot, Origin origin) {}
+
+    public static final StateTable<SingleRow.Key, Row> TABLE = StateTable.<Row>singleRow("object_store")
+            .value("history_id", LONG, Row::historyId)
+            .value("epoch", LONG, Row::epoch)
+            .value("last_cut", LONG, Row::lastCut)
+            .value("snapshot_epoch", LONG, row -> row.snapshot.epoch())
+            .value("snapshot_number", LONG, row -> row.snapshot.number())
+            .value("snapshot_time_ms", LONG, row -> row.snapshot.timeMillis())
+            .value("origin_history_id", LONG, row -> row.origin.historyId)
+            .value("origin_number", LONG, row -> row.origin.number)
+            .readAs(
+                    StoredRow::onlyKey,
+                    row -> new Row(
+                            row.nextLong(),
+                            row.nextLong(),
+                            row.nextLong(),
+                            new CommitSnapshotCommand(row.nextLong(), row.nextLong(), row.nextLong()),
+                            new Origin(row.nextLong(), row.nextLong())));
+
+    private static final Row NONE = new Row(0, 0, 0, new CommitSnapshotCommand(0, 0, 0), new Origin(0, 0));
+
+    private final SingleRow<Row> row = new SingleRow<>(TABLE, NONE);
 
     /** The cut in the entry that is being applied, or null. */
     private CutCommand newCut;
 
     private volatile BiConsumer<CutCommand, LogPosition> cutListener = (cut, position) -> {};
 
-    public StoreState(FeatureLevel table) {
-        this.table = table;
-    }
-
     /** Returns the history id in an image of the catalog shard, or 0 if there is none. */
     public static long historyId(StateImage image) {
-        return image.rows(FeatureLevel.NUMBERS).getOrDefault(HISTORY, 0L);
+        return image.row(TABLE).orElse(NONE).historyId;
     }
 
     /** Returns an image that starts a new history, without snapshots. Apply this to the image of every shard. */
     public static StateImage withNewHistory(StateImage image, long historyId, Optional<Origin> origin) {
-        Map<String, Long> rows = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-        rows.keySet().removeIf(name -> name.startsWith(PREFIX));
-        rows.put(HISTORY, historyId);
-        origin.ifPresent(snapshot ->
-                rows.putAll(Map.of(RESTORED_HISTORY, snapshot.historyId, RESTORED_NUMBER, snapshot.number)));
-        return image.with(FeatureLevel.NUMBERS, rows);
+        return image.withRow(TABLE, new Row(historyId, 0, 0, NONE.snapshot, origin.orElse(NONE.origin)));
     }
 
     /** Returns the id under which objects are stored, or 0 if none has been chosen yet. */
     public long historyId() {
-        return number(HISTORY);
+        return row.get().historyId;
     }
 
     public Optional<Origin> origin() {
-        return Optional.of(new Origin(number(RESTORED_HISTORY), number(RESTORED_NUMBER)))
-                .filter(origin -> origin.number > 0);
+        return Optional.of(row.get().origin).filter(origin -> origin.number > 0);
     }
 
     public long epoch() {
-        return number(EPOCH);
+        return row.get().epoch;
     }
 
     /** Returns the epoch of the last {@link CutCommand} that took effect, or 0. */
     public long lastCut() {
-        return number(CUT);
+        return row.get().lastCut;
     }
 
     public Optional<CommitSnapshotCommand> lastSnapshot() {
-        Map<String, Long> current = numbers;
-        return Optional.ofNullable(current.get(SNAPSHOT_NUMBER))
-                .map(number ->
-                        new CommitSnapshotCommand(current.get(SNAPSHOT_EPOCH), number, current.get(SNAPSHOT_TIME)));
+        return Optional.of(row.get().snapshot).filter(snapshot -> snapshot.number() > 0);
     }
 
-    private long number(String name) {
-        return numbers.getOrDefault(name, 0L);
-    }
-
-    private void put(Map<String, Long> changed) {
-        changed.forEach(table::putNumber);
-        Map<String, Long> next = new HashMap<>(numbers);
-        next.putAll(changed);
-        numbers = next;
+    @Override
+    public List<Rows<?, ?>> tables() {
+        return List.of(row);
     }
 
     @Override
@@ -107,7 +103,8 @@ public final class StoreState implements StatePart {
     }
 
     private Long begin(BeginStoreEpochCommand command) {
-        put(Map.of(HISTORY, historyId() == 0 ? command.historyId() : historyId(), EPOCH, epoch() + 1));
+        long historyId = historyId() == 0 ? command.historyId() : historyId();
+        row.set(new Row(historyId, epoch() + 1, lastCut(), row.get().snapshot, row.get().origin));
         return epoch();
     }
 
@@ -115,13 +112,7 @@ public final class StoreState implements StatePart {
         if (command.epoch() != epoch()) {
             return false;
         }
-        put(Map.of(
-                SNAPSHOT_EPOCH,
-                command.epoch(),
-                SNAPSHOT_NUMBER,
-                command.number(),
-                SNAPSHOT_TIME,
-                command.timeMillis()));
+        row.set(new Row(historyId(), epoch(), lastCut(), command, row.get().origin));
         return true;
     }
 
@@ -129,7 +120,7 @@ public final class StoreState implements StatePart {
         if (command.epoch() <= lastCut()) {
             return false;
         }
-        put(Map.of(CUT, command.epoch()));
+        row.set(new Row(historyId(), epoch(), command.epoch(), row.get().snapshot, row.get().origin));
         newCut = command;
         return true;
     }
@@ -145,21 +136,6 @@ public final class StoreState implements StatePart {
             cutListener.accept(newCut, applied);
             newCut = null;
         }
-    }
-
-    @Override
-    public void load(StateImage image) {
-        numbers = image.rows(FeatureLevel.NUMBERS);
-    }
-
-    @Override
-    public void takeChanges(StateDelta.Builder delta) {
-        // FeatureLevel owns the table, and reports its changes.
-    }
-
-    @Override
-    public void clear() {
-        numbers = Map.of();
     }
 
     @Override

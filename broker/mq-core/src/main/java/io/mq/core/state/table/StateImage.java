@@ -4,6 +4,7 @@ import io.mq.core.command.LogPosition;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The complete state of a shard at one journal position, as stored in a checkpoint.
@@ -27,7 +28,6 @@ public record StateImage(LogPosition applied, int nextTopicId, Map<StateTable<?,
 
     /** Returns a copy of this image in which the table has the given rows. */
     public <K, V> StateImage with(StateTable<K, V> table, Map<K, V> rows) {
-
         Map<StateTable<?, ?>, Map<?, ?>> all = new HashMap<>(tables);
         // Avoid Map.copyOf(): its linear probing takes quadratic time for keys with similar hash codes. Such keys are
         // common, for example (group, partition) pairs for groups named g1, g2 and so on.
@@ -36,6 +36,22 @@ public record StateImage(LogPosition applied, int nextTopicId, Map<StateTable<?,
             all.remove(table);
         }
         return new StateImage(applied, nextTopicId, all);
+    }
+
+    public <V> StateImage withRow(StateTable<SingleRow.Key, V> table, V row) {
+        return with(table, Map.of(SingleRow.Key.ONLY, row));
+    }
+
+    /** Returns a copy of this image with a delta's changes to one table. */
+    public <K, V> StateImage withChanges(StateTable<K, V> table, StateDelta delta) {
+        Map<K, V> rows = new HashMap<>(rows(table));
+        rows.keySet().removeAll(delta.of(table).removed());
+        rows.putAll(delta.of(table).put());
+        return with(table, rows);
+    }
+
+    public <V> Optional<V> row(StateTable<SingleRow.Key, V> table) {
+        return Optional.ofNullable(rows(table).get(SingleRow.Key.ONLY));
     }
 
     @SuppressWarnings("unchecked") // The rows have the same key and value types as their table.

@@ -6,6 +6,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -22,8 +23,6 @@ import java.util.stream.Stream;
 public final class StateTable<K, V> {
 
     private final String name;
-    private final int snapshotSince;
-    private final int schemaSince;
     private final List<Column<K>> keyColumns;
     private final List<Column<V>> valueColumns;
     private final List<Column<?>> columnsToRead;
@@ -31,8 +30,6 @@ public final class StateTable<K, V> {
 
     private StateTable(Builder<K, V> builder, Function<StoredRow, Map.Entry<K, V>> reader) {
         this.name = builder.name;
-        this.snapshotSince = builder.snapshotSince;
-        this.schemaSince = builder.schemaSince;
         this.keyColumns = List.copyOf(builder.keyColumns);
         this.valueColumns = List.copyOf(builder.valueColumns);
         this.columnsToRead = Stream.<Column<?>>concat(keyColumns.stream(), valueColumns.stream())
@@ -41,26 +38,25 @@ public final class StateTable<K, V> {
         this.reader = reader;
     }
 
-    /**
-     * Starts the description of a table.
-     *
-     * @param snapshotSince the first snapshot format version that has the table
-     * @param schemaSince the number of the database schema script that creates the table
-     */
-    public static <K, V> Builder<K, V> named(String name, int snapshotSince, int schemaSince) {
-        return new Builder<>(name, snapshotSince, schemaSince);
+    /** Starts the description of a table. */
+    public static <K, V> Builder<K, V> named(String name) {
+        return new Builder<>(name);
+    }
+
+    /** Starts the description of a table without key columns, for a {@link SingleRow}. */
+    public static <V> Builder<SingleRow.Key, V> singleRow(String name) {
+        return new Builder<>(name);
+    }
+
+    /** Describes a table that holds one number. */
+    public static StateTable<SingleRow.Key, Long> singleNumber(String name) {
+        return StateTable.<Long>singleRow(name)
+                .value("number_value", ColumnType.LONG, number -> number)
+                .readAs(StoredRow::onlyKey, StoredRow::nextLong);
     }
 
     public String name() {
         return name;
-    }
-
-    public int snapshotSince() {
-        return snapshotSince;
-    }
-
-    public int schemaSince() {
-        return schemaSince;
     }
 
     public List<Column<K>> keyColumns() {
@@ -81,39 +77,53 @@ public final class StateTable<K, V> {
         return reader.apply(new StoredRow(values));
     }
 
-    /** Returns the oldest snapshot format version that can represent a value. */
-    public int versionFor(V value) {
-        int version = snapshotSince;
-        for (Column<V> column : valueColumns) {
-            if (column.type().equals(ColumnType.LONG_TEXT)) {
-                version = Math.max(version, ColumnType.versionFor((String) column.valueIn(value)));
-            }
-        }
-        return version;
+    /** Returns the values of {@link #columnsToRead}, from which {@link #rowOf} builds the row again. */
+    public Object[] valuesOf(K key, V value) {
+        Object[] values = new Object[columnsToRead.size()];
+        copy(valueColumns, value, values, copy(keyColumns, key, values, 0));
+        return values;
     }
 
-    /** Writes a row to a snapshot of the given format version. */
-    public void write(DataOutput out, K key, V value, int version) throws IOException {
-        writeColumns(out, keyColumns, key, version);
-        writeColumns(out, valueColumns, value, version);
-    }
-
-    private static <S> void writeColumns(DataOutput out, List<Column<S>> columns, S source, int version)
-            throws IOException {
+    /** Returns the position after the copied values. */
+    private static <S> int copy(List<Column<S>> columns, S source, Object[] values, int from) {
+        int position = from;
         for (Column<S> column : columns) {
             if (!column.isDerived()) {
-                column.type().write(out, column.valueIn(source), version);
+                values[position++] = column.valueIn(source);
+            }
+        }
+        return position;
+    }
+
+    /** Writes this table's part of a snapshot: the number of rows, and the rows. */
+    public void write(StateImage image, DataOutput out) throws IOException {
+        out.writeInt(image.rows(this).size());
+        for (Map.Entry<K, V> row : image.rows(this).entrySet()) {
+            Object[] values = valuesOf(row.getKey(), row.getValue());
+            for (int i = 0; i < values.length; i++) {
+                columnsToRead.get(i).type().write(out, values[i]);
             }
         }
     }
 
-    /** Reads a row from a snapshot of the given format version. */
-    public Map.Entry<K, V> read(DataInput in, int version) throws IOException {
-        Object[] values = new Object[columnsToRead.size()];
-        for (int i = 0; i < values.length; i++) {
-            values[i] = columnsToRead.get(i).type().read(in, version);
+    /** Reads a column's value from a snapshot. */
+    @FunctionalInterface
+    public interface ColumnReader {
+        Object read(Column<?> column) throws IOException;
+    }
+
+    /** Reads what {@link #write} has written, and returns the image with these rows. */
+    public StateImage read(StateImage image, DataInput in, ColumnReader columns) throws IOException {
+        Map<K, V> rows = new HashMap<>();
+        for (int rest = in.readInt(); rest > 0; rest--) {
+            Object[] values = new Object[columnsToRead.size()];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = columns.read(columnsToRead.get(i));
+            }
+            Map.Entry<K, V> row = rowOf(values);
+            rows.put(row.getKey(), row.getValue());
         }
-        return rowOf(values);
+        return image.with(this, rows);
     }
 
     @Override
@@ -125,15 +135,11 @@ public final class StateTable<K, V> {
     public static final class Builder<K, V> {
 
         private final String name;
-        private final int snapshotSince;
-        private final int schemaSince;
         private final List<Column<K>> keyColumns = new ArrayList<>();
         private final List<Column<V>> valueColumns = new ArrayList<>();
 
-        private Builder(String name, int snapshotSince, int schemaSince) {
+        private Builder(String name) {
             this.name = name;
-            this.snapshotSince = snapshotSince;
-            this.schemaSince = schemaSince;
         }
 
         public <T> Builder<K, V> key(String column, ColumnType<T> type, Function<K, T> getter) {

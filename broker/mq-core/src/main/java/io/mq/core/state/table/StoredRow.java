@@ -16,6 +16,15 @@ public final class StoredRow {
         this.values = values;
     }
 
+    /** Returns the key of a {@linkplain StateTable#singleRow table without key columns}. */
+    public SingleRow.Key onlyKey() {
+        return SingleRow.Key.ONLY;
+    }
+
+    public boolean nextBoolean() {
+        return next(Boolean.class);
+    }
+
     public byte nextByte() {
         return next(Byte.class);
     }

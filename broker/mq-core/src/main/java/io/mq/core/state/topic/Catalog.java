@@ -41,12 +41,9 @@ public final class Catalog implements StatePart {
 
     public static final StateTable<Integer, Topic> TOPICS = TopicTable.describe();
 
-    /**
-     * The checkpoint table of each topic's extended settings. These are not in the topic rows, so that
-     * older versions of mq can still read those rows.
-     */
+    /** The checkpoint table of the topic settings that have no column in {@link #TOPICS}. */
     public static final StateTable<Integer, TopicConfig> LIFETIMES = StateTable.<Integer, TopicConfig>named(
-                    "topic_lifetime", 7, 11)
+                    "topic_lifetime")
             .key("topic_id", INT, id -> id)
             .value("lifetime", BYTES, TopicFields::extendedToBytes)
             .readAs(StoredRow::nextInt, row -> TopicFields.extendedFromBytes(row.nextBytes()));

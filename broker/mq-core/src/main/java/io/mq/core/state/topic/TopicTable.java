@@ -20,7 +20,7 @@ final class TopicTable {
     private TopicTable() {}
 
     static StateTable<Integer, Topic> describe() {
-        return StateTable.<Integer, Topic>named("topic", 1, 1)
+        return StateTable.<Integer, Topic>named("topic")
                 .key("topic_id", INT, id -> id)
                 .value("name", TEXT, Topic::name)
                 .value("partitions", INT, Topic::partitions)
@@ -42,7 +42,7 @@ final class TopicTable {
                         topic -> topic.config().validateCompressed().orElse(null))
                 .value("segment_bytes", INT, Topic::segmentBytes)
                 .value("created_at_ms", LONG, topic -> topic.createdAt().toEpochMilli())
-                .value("shards", INT.withDefaultInVersion1(1), Topic::shards)
+                .value("shards", INT, Topic::shards)
                 .readKeyedBy(Topic::id, TopicTable::read);
     }
 

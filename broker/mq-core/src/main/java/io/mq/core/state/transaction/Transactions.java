@@ -46,7 +46,7 @@ public final class Transactions implements StatePart {
     private record GroupPartition(String group, PartitionId partition) {}
 
     public static final StateTable<String, TransactionRow> ROWS = StateTable.<String, TransactionRow>named(
-                    "transaction_row", 10, 14)
+                    "transaction_row")
             .derivedKey("id", TEXT, id -> id)
             .value("content", LARGE_BYTES, TransactionRow::toBytes)
             .derivedValue(

@@ -31,8 +31,7 @@ import java.util.stream.Stream;
  */
 public final class Transactors implements StatePart {
 
-    public static final StateTable<Long, TransactorState> LAST = StateTable.<Long, TransactorState>named(
-                    "transactor", 10, 14)
+    public static final StateTable<Long, TransactorState> LAST = StateTable.<Long, TransactorState>named("transactor")
             .key("id", LONG, id -> id)
             .value("sequence_no", LONG, TransactorState::sequence)
             .value("status", TEXT, last -> last.status().name())

@@ -14,14 +14,12 @@ import io.mq.core.message.topic.CleanupPolicy;
 import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.state.log.LogGap;
-import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.log.LogGaps;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,11 +59,7 @@ class CompactedGapsTest {
     }
 
     private void recoverWith(LogGap... gaps) throws IOException {
-        fixture.restartWith(image -> {
-            Map<String, Long> numbers = new HashMap<>(image.rows(FeatureLevel.NUMBERS));
-            LogGap.replaceAll(numbers, List.of(gaps));
-            return image.with(FeatureLevel.NUMBERS, numbers);
-        });
+        fixture.restartWith(image -> LogGaps.withGaps(image, List.of(gaps)));
     }
 
     private CompactedGaps gaps() {

@@ -1,14 +1,16 @@
-package io.mq.core.state;
+package io.mq.core.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.mq.batch.Seeds;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.message.topic.TopicKey;
+import io.mq.core.state.SampleRows;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.group.Generations;
 import io.mq.core.state.group.GroupOffset;
@@ -32,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +43,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StateImageCodecTest {
+
+    private static final int HEADER_BYTES = 24;
 
     private static byte[] encoded(StateImage image) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -115,7 +122,8 @@ class StateImageCodecTest {
     @Test
     void randomImagesRoundTrip() {
         Seeds.forEach(200, random -> {
-            StateImage image = image(random);
+            StateImage image =
+                    atLevel(image(random), random.nextInt(FeatureLevels.RELEASE_0_6, FeatureLevels.NEWEST + 1));
             assertThat(decoded(encoded(image))).isEqualTo(image);
         });
     }
@@ -153,28 +161,33 @@ class StateImageCodecTest {
                         "the state has version 99, but this node reads versions up to \\d+; upgrade this node");
     }
 
-    /** The encoder must prefer old format versions, because the node that receives the snapshot may run an older mq. */
     @Test
-    void writesTheOldestVersionThatCanRepresentTheState() throws IOException {
-        StateImage old = StateImage.EMPTY.with(ProducerStates.PRODUCERS, Map.of(1L, new ProducerState(1, 2, 3)));
-        assertThat(encoded(old)[3]).isEqualTo((byte) 2);
-        StateImage raised = old.with(FeatureLevel.NUMBERS, Map.of("feature_level", 2L));
-        assertThat(encoded(raised)[3]).isEqualTo((byte) 3);
-        assertThat(decoded(encoded(raised))).isEqualTo(raised);
-        StateImage encrypted = raised.with(TopicKeys.KEYS, Map.of(9L, new TopicKey(1, 9, 7, new byte[] {1, 2})));
-        assertThat(encoded(encrypted)[3]).isEqualTo((byte) 4);
-        assertThat(decoded(encoded(encrypted))).isEqualTo(encrypted);
-        StateImage assigned =
-                encrypted.with(Generations.LATEST, Map.of(new GroupOffset.Key("g", new PartitionId(1, 2)), 3L));
-        assertThat(encoded(assigned)[3]).isEqualTo((byte) 5);
-        assertThat(decoded(encoded(assigned))).isEqualTo(assigned);
-        StateImage placed = SampleRows.withPlacementAndGroup(assigned);
-        assertThat(encoded(placed)[3]).isEqualTo((byte) 6);
-        assertThat(decoded(encoded(placed))).isEqualTo(placed);
+    void unknownTableIsRefused() throws IOException {
+        byte[] bytes = encoded(atLevel(StateImage.EMPTY, FeatureLevels.NEWEST));
+        bytes[HEADER_BYTES + Integer.BYTES + Short.BYTES] = 'c';
 
-        StateImage queued = SampleRows.withQueueSettings(placed);
-        assertThat(encoded(queued)[3]).isEqualTo((byte) 7);
-        assertThat(decoded(encoded(queued))).isEqualTo(queued);
+        assertThatIOException()
+                .isThrownBy(() -> decoded(bytes))
+                .withMessage(
+                        "the state has the table 'chard_number', which this node does not know; upgrade this node");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 16", "9, 16", "10, 16", "11, 17"})
+    void versionFollowsTheFeatureLevel(int level, byte version) throws IOException {
+        StateImage image = SampleRows.withQueueSettings(SampleRows.withPlacementAndGroup(image(new Random(level))))
+                .with(TopicKeys.KEYS, Map.of(9L, new TopicKey(1, 9, 7, new byte[] {1, 2})))
+                .withRow(TopicKeys.ENCRYPTION, new TopicKeys.Encryption(7, false))
+                .with(Generations.LATEST, Map.of(new GroupOffset.Key("g", new PartitionId(1, 2)), 3L));
+
+        byte[] bytes = encoded(atLevel(image, level));
+
+        assertThat(bytes[3]).isEqualTo(version);
+        assertThat(decoded(bytes)).isEqualTo(atLevel(image, level));
+    }
+
+    private static StateImage atLevel(StateImage image, long level) {
+        return image.with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, level));
     }
 
     /** Version 1 was written by nodes that supported only one shard, so it lacks the shard count after each topic. */
@@ -182,20 +195,32 @@ class StateImageCodecTest {
     void firstVersionIsRead() throws IOException {
         Topic topic = new Topic(7, "t", 2, TopicConfig.DEFAULTS, 4096, Instant.ofEpochMilli(1));
         StateImage image = new StateImage(LogPosition.of(9), 8).with(Catalog.TOPICS, Map.of(topic.id(), topic));
-        ByteBuffer second = ByteBuffer.wrap(encoded(image));
-        int afterTopic = second.limit() - 4 * Integer.BYTES;
-        byte[] first = ByteBuffer.allocate(second.limit() - Integer.BYTES)
-                .putInt(1)
-                .put(second.slice(Integer.BYTES, afterTopic - 2 * Integer.BYTES))
-                .put(second.slice(afterTopic, second.limit() - afterTopic))
-                .array();
-        assertThat(decoded(first)).isEqualTo(image);
+        byte[] bytes = encoded(image);
+        // Leaves out the shard count, and the row counts of all but 4 of the 28 empty tables.
+        int afterTopic = bytes.length - 28 * Integer.BYTES;
+        ByteBuffer first = ByteBuffer.allocate(afterTopic + 3 * Integer.BYTES)
+                .put(bytes, 0, afterTopic - Integer.BYTES)
+                .putInt(0, 1);
+
+        assertThat(decoded(first.array())).isEqualTo(image);
+    }
+
+    /** Version 8 has 15 tables. It is the first that stores an offset's metadata with a four-byte length. */
+    @Test
+    void longMetadataOfVersion8IsRead() throws IOException {
+        GroupOffset offset = new GroupOffset("g", new PartitionId(1, 2), 3, "✓".repeat(22_000), Instant.EPOCH);
+        StateImage image = StateImage.EMPTY.with(GroupOffsets.OFFSETS, Map.of(offset.key(), offset));
+        byte[] bytes = encoded(image);
+        bytes[3] = 8;
+
+        assertThat(decoded(Arrays.copyOf(bytes, bytes.length - 14 * Integer.BYTES)))
+                .isEqualTo(image);
     }
 
     @Test
     void rejectsTruncatedInput() throws IOException {
         byte[] bytes = encoded(image(new Random(3)));
-        byte[] cut = java.util.Arrays.copyOf(bytes, bytes.length - 1);
+        byte[] cut = Arrays.copyOf(bytes, bytes.length - 1);
         assertThatIOException().isThrownBy(() -> decoded(cut)).isInstanceOf(EOFException.class);
     }
 }
