@@ -229,6 +229,10 @@ final class LocalCluster implements Closeable {
     }
 
     /** Returns the node's Raft port, even if the node is not running. */
+    void setTooOld(List<String> nodeIds) {
+        network.setTooOld(nodeIds);
+    }
+
     int logPort(String nodeId) {
         return addresses.get(nodeId).port() + 1;
     }

@@ -37,6 +37,9 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
 
     private volatile Predicate<NodeRequest> isRefused = request -> false;
 
+    /** The nodes that are reported as older than the previous release. */
+    private volatile List<String> tooOld = List.of();
+
     private final class Connected implements Peers {
 
         private final Handler handler;
@@ -58,6 +61,11 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
         @Override
         public int unknown() {
             return 0;
+        }
+
+        @Override
+        public List<String> tooOld() {
+            return tooOld;
         }
 
         @Override
@@ -122,6 +130,10 @@ final class LocalNetwork implements Peers.Connector, AutoCloseable {
 
     void refuse(Predicate<NodeRequest> requests) {
         isRefused = requests;
+    }
+
+    void setTooOld(List<String> nodeIds) {
+        tooOld = nodeIds;
     }
 
     AtomicInteger dropProposals() {

@@ -88,10 +88,7 @@ public final class ClusterAdministrator implements ClusterOperations, ClientPeer
         return submit(() -> observeCluster(TIMEOUT).description());
     }
 
-    /**
-     * Collects the other nodes' reports by node id, and blocks for the responses. Nodes of an older version reject the
-     * request and are omitted.
-     */
+    /** Collects the other nodes' reports by node id, and blocks for the responses. */
     public Map<String, NodeReport> reportsOfOthers() {
         return askOthers(new NodeRequest.AskReport(), TIMEOUT, NodeReport::decode);
     }

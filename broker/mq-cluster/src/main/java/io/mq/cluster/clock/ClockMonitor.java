@@ -51,17 +51,9 @@ public final class ClockMonitor {
         this.ask = ask;
     }
 
-    /**
-     * Starts a comparison if one is due.
-     *
-     * @param others the ids of the other reachable nodes whose version can tell the time
-     * @param seesOlderNodes whether a node of an older version is reachable
-     */
-    public void step(List<String> others, boolean seesOlderNodes) {
-        seesOthers = seesOlderNodes || !others.isEmpty();
-        if (seesOlderNodes && others.isEmpty()) {
-            isWaitOver = true;
-        }
+    /** Starts a comparison with the other reachable nodes, given by their ids, if one is due. */
+    public void step(List<String> others) {
+        seesOthers = !others.isEmpty();
         long now = clock.monotonicMicros();
         boolean isDue = !clock.isCompared() || !others.equals(asked) || now - askedMicros >= INTERVAL_MICROS;
         if (isAlone()) {

@@ -4,6 +4,7 @@ import io.mq.cluster.peer.ClusterConfig;
 import io.mq.cluster.peer.NodeInfo;
 import io.mq.cluster.peer.Peers;
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.cluster.upgrade.TooOldException;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jgroups.Address;
 import org.jgroups.JChannel;
@@ -32,7 +36,9 @@ import org.jgroups.View;
  * {@link NodeInfo}, on first contact and whenever that information changes. The first byte of a request marks it as
  * either an introduction, which this class handles, or an ordinary request, which goes to the handler.
  *
- * <p>If two nodes have the same node id, the later node leaves, and the other nodes ignore it.
+ * <p>If two nodes have the same node id, the later node leaves, and the other nodes ignore it. They also ignore a node that
+ * is older than the previous release, except that they answer its introductions. If it had data and believed that it
+ * is alone, it would form a cluster of its own.
  */
 public final class JGroupsPeers implements Peers {
 
@@ -79,6 +85,9 @@ public final class JGroupsPeers implements Peers {
 
     private final Map<Address, NodeInfo> known = new ConcurrentHashMap<>();
 
+    /** The node ids of the members that are older than the previous release. */
+    private final Map<Address, String> tooOld = new ConcurrentHashMap<>();
+
     /**
      * The last known address of each node that has left the JGroups view, by node id. Such a node may still be a Raft
      * leader, so proposals are still forwarded to it.
@@ -96,8 +105,7 @@ public final class JGroupsPeers implements Peers {
         this.channel = channel;
         this.self = self;
         this.handler = handler;
-        this.calls = new ChannelCalls(
-                channel, this::poolFor, this::answer, (from, proposal, answer) -> handler.proposed(proposal, answer));
+        this.calls = new ChannelCalls(channel, this::poolFor, this::answer, this::proposed);
         channel.setReceiver(new Incoming());
     }
 
@@ -158,6 +166,7 @@ public final class JGroupsPeers implements Peers {
                 }
             });
             known.keySet().retainAll(view);
+            tooOld.keySet().retainAll(view);
             calls.updateView(view);
             LOG.log(Level.INFO, "Nodes that are there: {0}", next);
             handler.changed();
@@ -197,9 +206,16 @@ public final class JGroupsPeers implements Peers {
             if (info.nodeId().equals(self.nodeId()) && winsIdConflict(member, info, channel.getAddress(), self)) {
                 leaveAsDuplicate(info);
             } else if (!info.equals(known.put(member, info))) {
-                if (isTooOld(info)) {
+                if (info.knownLevel() < self.reachedLevel()) {
                     LOG.log(Level.WARNING, info.whyTooOld(self.reachedLevel()));
                 }
+                handler.changed();
+            }
+        } catch (TooOldException e) {
+            if (tooOld.put(member, e.node()) == null) {
+                LOG.log(Level.ERROR, e.getMessage());
+                // Every release responds to an empty introduction by logging that the older node must be upgraded.
+                var unused = calls.call(member, new byte[] {INTRODUCTION}, INTRODUCTION_TIMEOUT);
                 handler.changed();
             }
         } catch (IOException | IllegalArgumentException e) {
@@ -208,10 +224,6 @@ public final class JGroupsPeers implements Peers {
                     "{0} sent node information that this version does not understand; upgrade the older node",
                     member);
         }
-    }
-
-    private boolean isTooOld(NodeInfo info) {
-        return info.knownLevel() < self.reachedLevel();
     }
 
     /**
@@ -253,22 +265,19 @@ public final class JGroupsPeers implements Peers {
         byte[] content = Arrays.copyOfRange(bytes, 1, bytes.length);
         if (bytes[0] == INTRODUCTION) {
             onNodeInfo(from, content);
-            NodeInfo info = known.get(from);
-            return info != null && isTooOld(info) ? answerTooOld(from) : self.encoded();
+            return self.encoded();
+        }
+        String oldNode = tooOld.get(from);
+        if (oldNode != null) {
+            throw new TooOldException(oldNode);
         }
         return handler.answer(content);
     }
 
-    /**
-     * Responds to an introduction from a node whose mq version is too old for the cluster. The response is empty, which
-     * makes a 0.2.0 node log that it must be updated.
-     *
-     * <p>This node first introduces itself in a separate request. Otherwise the old node would believe that it is alone
-     * and, if it has data, would form its own cluster.
-     */
-    private byte[] answerTooOld(Address member) {
-        introduceTo(List.of(member)).join();
-        return new byte[0];
+    private void proposed(Address from, byte[] proposal, Consumer<byte[]> answer) {
+        if (!tooOld.containsKey(from)) {
+            handler.proposed(proposal, answer);
+        }
     }
 
     private static byte[] framed(byte kind, byte[] content) {
@@ -309,6 +318,11 @@ public final class JGroupsPeers implements Peers {
     @Override
     public int unknown() {
         return (int) view.stream().filter(member -> info(member) == null).count();
+    }
+
+    @Override
+    public Collection<String> tooOld() {
+        return Collections.unmodifiableCollection(tooOld.values());
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.ratis.TermSpan;
 import io.mq.cluster.shard.ShardComponents;
 import io.mq.cluster.thread.ClusterThreads;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.storage.directory.DataDirectory;
 import io.mq.core.task.BackgroundTasks;
@@ -117,7 +116,6 @@ public final class LossMonitor implements AutoCloseable {
         List<NodeInfo> others = peers.get().present().stream()
                 .filter(node -> self.cluster().filter(node::isIn).isPresent()
                         && !node.peerId().equals(peerId))
-                .filter(node -> node.knownLevel() >= FeatureLevels.RELEASE_0_6)
                 .toList();
         Map<String, List<TermSpan>> spans = new TreeMap<>();
         shards.forEach(

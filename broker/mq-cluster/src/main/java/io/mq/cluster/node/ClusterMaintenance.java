@@ -13,6 +13,7 @@ import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.cluster.shard.ShardComponents;
+import io.mq.cluster.upgrade.TooOldException;
 import io.mq.core.broker.SignInGuard;
 import io.mq.core.cluster.ClusterStatistics;
 import io.mq.core.command.FeatureLevels;
@@ -179,7 +180,10 @@ final class ClusterMaintenance {
     }
 
     private void bootstrap(List<NodeInfo> present) throws IOException {
-        BootstrapDecision step = BootstrapDecision.of(self, present, peers.unknown(), config);
+        // A node that is too old may have data or a cluster, of which this node learns nothing.
+        BootstrapDecision step = peers.tooOld().isEmpty()
+                ? BootstrapDecision.of(self, present, peers.unknown(), config)
+                : new BootstrapDecision.Wait("this node waits until the nodes before mq 0.6.0 are upgraded or stopped");
         if (step instanceof BootstrapDecision.Form) {
             UUID cluster = UUID.randomUUID();
             saveIdentity(new ClusterIdentity(cluster, self.nodeId(), self.peerId(), Standing.FORMING, self.shards()));
@@ -424,10 +428,12 @@ final class ClusterMaintenance {
 
     /** Returns the problems of whole shards or the cluster, which leave this node ready. */
     List<String> shardProblems() {
-        return Stream.concat(
+        return Stream.of(
+                        peers.tooOld().stream().sorted().map(TooOldException::advice),
                         shards.stream().flatMap(shard -> shard.monitor().replication().report().problem().stream()),
                         Stream.of(diagnosis.problem(), otherCluster, missingSignIn)
                                 .flatMap(Optional::stream))
+                .flatMap(problems -> problems)
                 .toList();
     }
 

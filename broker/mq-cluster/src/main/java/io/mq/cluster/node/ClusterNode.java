@@ -78,7 +78,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -374,12 +373,10 @@ public final class ClusterNode implements NodeMembership, Closeable {
     // --- the maintenance thread ---
 
     private void compareClocks() {
-        Map<Boolean, List<String>> bySupport = peers.present().stream()
-                .filter(node -> !node.nodeId().equals(nodeId()))
-                .collect(Collectors.partitioningBy(
-                        node -> node.knownLevel() >= FeatureLevels.RELEASE_0_5,
-                        Collectors.mapping(NodeInfo::nodeId, Collectors.toList())));
-        clocks.step(bySupport.get(true), !bySupport.get(false).isEmpty());
+        clocks.step(peers.present().stream()
+                .map(NodeInfo::nodeId)
+                .filter(node -> !node.equals(nodeId()))
+                .toList());
     }
 
     private void tick() {

@@ -34,7 +34,7 @@ final class LagDetector {
             "the replica of shard %s is over %d s behind the others, so this node forwards its clients' calls; if it does not catch up, check its disk and the network to its Raft port";
 
     private static final String CUT_OFF =
-            "shard %s has a leader, but this node does not hear from it; check that the other nodes can reach its Raft port, and that they run mq 0.5.0 or newer if its address has changed";
+            "shard %s has a leader, but this node does not hear from it; check that the other nodes can reach its Raft port";
 
     private final String shard;
     private final Duration cutOffMax;

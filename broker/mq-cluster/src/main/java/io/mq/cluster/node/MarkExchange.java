@@ -4,20 +4,18 @@ import io.mq.cluster.peer.NodeInfo;
 import io.mq.cluster.peer.NodePoll;
 import io.mq.cluster.peer.NodeRequest;
 import io.mq.cluster.peer.Peers;
+import io.mq.cluster.peer.PeriodicPoll;
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.cluster.thread.ClusterThreads;
-import io.mq.core.command.FeatureLevels;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -46,14 +44,10 @@ final class MarkExchange {
     private final ExecutorService writer = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-progress-marks"));
     private final Map<String, Position> positions = new HashMap<>();
 
-    /** At most one request per peer is outstanding, so that an older mark cannot replace a newer one. */
-    private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
-
-    /** The peers asked in this interval. One that returns is asked at once, so usually before it has started Ratis. */
-    private final Set<String> asked = new HashSet<>();
+    /** Asks a peer that returns at once, so usually before it has started Ratis. */
+    private final PeriodicPoll poll;
 
     private CompletableFuture<Void> flushing = CompletableFuture.completedFuture(null);
-    private long steppedNanos;
 
     /** Confined to the writer's thread. */
     private boolean isFailing;
@@ -62,7 +56,7 @@ final class MarkExchange {
         this.detector = detector;
         this.peers = peers;
         this.nanoClock = nanoClock;
-        this.steppedNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
+        this.poll = new PeriodicPoll(nanoClock.getAsLong() - INTERVAL.toNanos());
     }
 
     /** @param shards the status of this node's open replicas, by shard name */
@@ -70,21 +64,8 @@ final class MarkExchange {
         if (shards.size() == self.shards() && shards.values().stream().allMatch(MarkExchange::followsLeader)) {
             detector.settle();
         }
-        long now = nanoClock.getAsLong();
-        if (now - steppedNanos >= INTERVAL.toNanos()) {
-            steppedNanos = now;
+        if (poll.step(nanoClock.getAsLong(), INTERVAL, self, members, node -> ask(self, node))) {
             storeProgress(shards);
-            asked.clear();
-        }
-        requests.values().removeIf(CompletableFuture::isDone);
-        asked.retainAll(members.stream().map(NodeInfo::peerId).toList());
-        for (NodeInfo node : members) {
-            if (!node.nodeId().equals(self.nodeId())
-                    && node.knownLevel() >= FeatureLevels.RELEASE_0_6
-                    && !requests.containsKey(node.peerId())
-                    && asked.add(node.peerId())) {
-                requests.put(node.peerId(), ask(self, node));
-            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mq.cluster.peer;
 
+import io.mq.cluster.upgrade.TooOldException;
 import io.mq.core.cluster.NodeAddresses;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.SocketAddresses.HostAndPort;
@@ -25,7 +26,7 @@ import java.util.UUID;
  * @param reachedLevel the cluster's feature level, as known to the node
  * @param masterKeys the ids of the node's master keys
  * @param kafka the advertised address of the node's Kafka listener; empty while none is open
- * @param replicationFactor the number of voters per shard that the node is configured with; 0 from older versions
+ * @param replicationFactor the number of voters per shard that the node is configured with; 0 from mq 0.6.0
  * @param usesSignIn whether sign-in is optional or required at the node
  */
 public record NodeInfo(
@@ -153,6 +154,7 @@ public record NodeInfo(
         });
     }
 
+    /** @throws TooOldException if the node is older than the previous release */
     public static NodeInfo decode(byte[] bytes) throws IOException {
         DataInputStream in = NodeRequest.input(bytes);
         String nodeId = in.readUTF();
@@ -166,18 +168,22 @@ public record NodeInfo(
         boolean isDraining = in.readBoolean();
         boolean isFit = in.readBoolean();
         int shards = in.readInt();
-        int knownLevel = levelFrom(in);
-        int reachedLevel = levelFrom(in);
-        Set<Long> masterKeys = masterKeysFrom(in);
-        // Older versions do not send the TLS flag, the zone, the Kafka address or the replication factor.
-        boolean takesTls = in.available() > 0 && in.readBoolean();
-        String zone = in.available() > 0 ? in.readUTF() : "";
-        Optional<HostAndPort> kafka = Optional.empty();
-        if (in.available() > 0) {
-            kafka = Optional.of(new HostAndPort(in.readUTF(), in.readInt())).filter(address -> address.port() > 0);
+        // The message of mq 0.2.0 ends here.
+        int knownLevel = in.available() == 0 ? FeatureLevels.FIRST : in.readInt();
+        if (knownLevel < FeatureLevels.RELEASE_0_6) {
+            throw new TooOldException(nodeId);
         }
+        int reachedLevel = in.readInt();
+        Set<Long> masterKeys = new HashSet<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            masterKeys.add(in.readLong());
+        }
+        boolean takesTls = in.readBoolean();
+        String zone = in.readUTF();
+        Optional<HostAndPort> kafka =
+                Optional.of(new HostAndPort(in.readUTF(), in.readInt())).filter(address -> address.port() > 0);
+        // The message of mq 0.6.0 ends here. That version needs node certificates for sign-in.
         int replicationFactor = in.available() > 0 ? in.readInt() : 0;
-        // Versions up to 0.6.0 do not tell, but need node certificates for sign-in.
         boolean usesSignIn = in.available() > 0 ? in.readBoolean() : takesTls;
         return new NodeInfo(
                 new NodeAddresses(nodeId, grpc, http, takesTls, zone),
@@ -191,23 +197,9 @@ public record NodeInfo(
                 shards,
                 knownLevel,
                 reachedLevel,
-                masterKeys,
+                Set.copyOf(masterKeys),
                 kafka,
                 replicationFactor,
                 usesSignIn);
-    }
-
-    /** Reads a feature level. Old nodes do not send this field, so a missing field means the first level. */
-    private static int levelFrom(DataInputStream in) throws IOException {
-        return in.available() == 0 ? FeatureLevels.FIRST : in.readInt();
-    }
-
-    /** Reads the master key ids. Versions without encryption do not send this field. */
-    private static Set<Long> masterKeysFrom(DataInputStream in) throws IOException {
-        Set<Long> ids = new HashSet<>();
-        for (int rest = in.available() == 0 ? 0 : in.readInt(); rest > 0; rest--) {
-            ids.add(in.readLong());
-        }
-        return Set.copyOf(ids);
     }
 }

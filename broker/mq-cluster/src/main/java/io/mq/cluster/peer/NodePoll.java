@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -26,17 +27,26 @@ public final class NodePoll {
     /** Sends the request and waits for the responses. Nodes that time out or send an invalid response are omitted. */
     public static <T> Map<NodeInfo, T> of(
             Peers peers, Collection<NodeInfo> nodes, NodeRequest nodeRequest, Duration timeout, Decoder<T> decoder) {
-        Map<NodeInfo, CompletableFuture<T>> pending = new LinkedHashMap<>();
-        nodes.forEach(node -> pending.put(node, ask(peers, node, nodeRequest, timeout, decoder)));
-        Map<NodeInfo, T> answers = new LinkedHashMap<>();
-        pending.forEach((node, answer) -> {
-            try {
-                answers.put(node, answer.join());
-            } catch (CompletionException e) {
-                LOG.log(Level.DEBUG, "A node did not respond", e);
-            }
-        });
-        return answers;
+        return start(peers, nodes, nodeRequest, timeout, decoder).join();
+    }
+
+    /** Like {@link #of}, but does not wait. */
+    public static <T> CompletableFuture<Map<NodeInfo, T>> start(
+            Peers peers, Collection<NodeInfo> nodes, NodeRequest nodeRequest, Duration timeout, Decoder<T> decoder) {
+        CompletableFuture<Map<NodeInfo, T>> all = CompletableFuture.completedFuture(new LinkedHashMap<>());
+        for (NodeInfo node : nodes) {
+            CompletableFuture<Optional<T>> response = ask(peers, node, nodeRequest, timeout, decoder)
+                    .thenApply(Optional::of)
+                    .exceptionally(e -> {
+                        LOG.log(Level.DEBUG, "A node did not respond", e);
+                        return Optional.empty();
+                    });
+            all = all.thenCombine(response, (answers, answer) -> {
+                answer.ifPresent(value -> answers.put(node, value));
+                return answers;
+            });
+        }
+        return all;
     }
 
     public static <T> CompletableFuture<T> ask(

@@ -1,10 +1,6 @@
 package io.mq.cluster.peer;
 
-import io.mq.cluster.loss.HistoryComparison;
-import io.mq.cluster.loss.LostOffsets;
 import io.mq.cluster.ratis.TermSpan;
-import io.mq.cluster.shard.ChecksumMonitor;
-import io.mq.cluster.shard.RaftSnapshotOffer;
 import io.mq.core.broker.group.PruneRequest;
 import io.mq.core.message.PartitionId;
 import java.io.ByteArrayInputStream;
@@ -62,7 +58,7 @@ public sealed interface NodeRequest {
         }
     }
 
-    /** Opens a snapshot of a shard for transfer. The response is a {@link RaftSnapshotOffer}. */
+    /** Opens a snapshot of a shard for transfer. The response is a {@code RaftSnapshotOffer}. */
     record OpenSnapshot(String shard) implements NodeRequest {
 
         @Override
@@ -89,7 +85,7 @@ public sealed interface NodeRequest {
     /**
      * Releases an open snapshot. The response is empty.
      *
-     * @param hasFailed whether the snapshot was not installed. Versions before 0.5.0 neither send nor read it.
+     * @param hasFailed whether the snapshot was not installed
      */
     record CloseSnapshot(String shard, long snapshot, boolean hasFailed) implements NodeRequest {
 
@@ -186,10 +182,7 @@ public sealed interface NodeRequest {
         }
     }
 
-    /**
-     * Requests a replica's state checksums. Requires feature level 8. {@link ChecksumMonitor#encode} defines the
-     * response.
-     */
+    /** Requests a replica's state checksums. {@code ChecksumMonitor} defines the response. */
     record AskChecksums(String shard) implements NodeRequest {
         @Override
         public void writeTo(DataOutput out) throws IOException {
@@ -217,7 +210,7 @@ public sealed interface NodeRequest {
 
     /**
      * Reads from a local segment file, for a repair. The response is empty at the end of the file, and if there is no
-     * such segment. Versions before 0.5.0 respond with an error.
+     * such segment.
      */
     record ReadSegment(String shard, PartitionId log, long baseOffset, int position) implements NodeRequest {
         @Override
@@ -233,7 +226,7 @@ public sealed interface NodeRequest {
 
     /**
      * Reads from a compacted log, for a repair, as {@code LogDamage.readBatches} describes. The response is empty at the
-     * end of the segment. Versions before 0.5.0 respond with an error.
+     * end of the segment.
      */
     record ReadBatches(String shard, PartitionId log, long offset, long horizon, int position) implements NodeRequest {
         @Override
@@ -248,7 +241,7 @@ public sealed interface NodeRequest {
         }
     }
 
-    /** Requests the node's time. {@code ClusterClock} defines the response. Versions before 0.5.0 send an error. */
+    /** Requests the node's time. {@code ClusterClock} defines the response. */
     record AskTime() implements NodeRequest {
         @Override
         public void writeTo(DataOutput out) throws IOException {
@@ -256,7 +249,7 @@ public sealed interface NodeRequest {
         }
     }
 
-    /** Prunes groups that the node coordinates. Requires feature level 10. The response is a list of {@code IdleGroup}. */
+    /** Prunes groups that the node coordinates. The response is a list of {@code IdleGroup}. */
     record PruneGroups(PruneRequest request) implements NodeRequest {
         @Override
         public void writeTo(DataOutput out) throws IOException {
@@ -265,10 +258,7 @@ public sealed interface NodeRequest {
         }
     }
 
-    /**
-     * Shows a replica the progress mark that the sender remembers of it. The response is its current mark, or empty.
-     * Versions up to 0.5.0 respond with an error.
-     */
+    /** Shows a replica the progress mark that the sender remembers of it. The response is its current mark, or empty. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record ExchangeMark(String peerId, String sender, byte[] mark) implements NodeRequest {
         @Override
@@ -280,10 +270,7 @@ public sealed interface NodeRequest {
         }
     }
 
-    /**
-     * Sends the latest committed terms of each shard. The response is a {@link HistoryComparison}. Versions before 0.6.0
-     * respond with an error.
-     */
+    /** Sends the latest committed terms of each shard. The response is a {@code HistoryComparison}. */
     record CompareHistories(Map<String, List<TermSpan>> spans) implements NodeRequest {
         @Override
         public void writeTo(DataOutput out) throws IOException {
@@ -306,7 +293,7 @@ public sealed interface NodeRequest {
         }
     }
 
-    /** Requests the append times of messages. {@link LostOffsets} defines the probes and the response. */
+    /** Requests the append times of messages. {@code LostOffsets} defines the probes and the response. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
     record ProbeOffsets(String shard, byte[] probes) implements NodeRequest {
         @Override
@@ -333,7 +320,7 @@ public sealed interface NodeRequest {
             case 3 -> new StartElection(in.readUTF(), in.readUTF());
             case 4 -> new OpenSnapshot(in.readUTF());
             case 5 -> new ReadSnapshot(in.readUTF(), in.readLong(), in.readInt(), in.readLong(), in.readInt());
-            case 6 -> new CloseSnapshot(in.readUTF(), in.readLong(), in.available() > 0 && in.readBoolean());
+            case 6 -> new CloseSnapshot(in.readUTF(), in.readLong(), in.readBoolean());
             case 7 -> new SetDraining(in.readBoolean());
             case 8 -> new HandOver(in.readUTF(), in.readUTF());
             case 9 -> new Remove(in.readUTF(), in.readUTF());

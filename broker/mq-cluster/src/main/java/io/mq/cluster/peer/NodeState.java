@@ -18,14 +18,14 @@ import java.util.TreeMap;
  *
  * @param version the node's mq version
  * @param usableDiskBytes the disk space that is still available
- * @param delivery the node's delivery statistics; empty if its version is too old to send them
- * @param resources the uptime and memory; likewise empty for an old version
+ * @param delivery the node's delivery statistics; empty while the node is starting, like the next two optional values
+ * @param resources the uptime and memory
  * @param problems descriptions of the node's problems, for the operator
  * @param shards the status of each of the node's replicas, by shard name
- * @param worstFsync the node's longest recent fsync; empty for an old version
- * @param isKeepingUp whether the node's replicas run and do not lag; true for an old version
- * @param reachesAll whether all members of its view respond to the node; true for an old version
- * @param isDiskFull whether the node lacks the space for new messages; false for an old version
+ * @param worstFsync the node's longest recent fsync
+ * @param isKeepingUp whether the node's replicas run and do not lag
+ * @param reachesAll whether all members of its view respond to the node
+ * @param isDiskFull whether the node lacks the space for new messages
  */
 public record NodeState(
         String version,
@@ -38,6 +38,12 @@ public record NodeState(
         boolean isKeepingUp,
         boolean reachesAll,
         boolean isDiskFull) {
+
+    /** Returns the state of a node whose broker does not serve yet. */
+    public static NodeState starting(List<String> problems, Map<String, ShardStatus> shards) {
+        return new NodeState(
+                "", 0, Optional.empty(), Optional.empty(), problems, shards, Optional.empty(), true, true, false);
+    }
 
     public Optional<ShardStatus> shard(String name) {
         return Optional.ofNullable(shards.get(name));
@@ -59,13 +65,11 @@ public record NodeState(
             if (delivery.isPresent()) {
                 out.writeInt(delivery.get().subscriptions());
                 out.writeLong(delivery.get().messagesPerSecond());
-                if (resources.isPresent()) {
-                    resources.get().writeTo(out);
-                    out.writeLong(worstFsync.orElseThrow().toNanos());
-                    out.writeBoolean(isKeepingUp);
-                    out.writeBoolean(reachesAll);
-                    out.writeBoolean(isDiskFull);
-                }
+                resources.orElseThrow().writeTo(out);
+                out.writeLong(worstFsync.orElseThrow().toNanos());
+                out.writeBoolean(isKeepingUp);
+                out.writeBoolean(reachesAll);
+                out.writeBoolean(isDiskFull);
             }
         });
     }
@@ -82,25 +86,19 @@ public record NodeState(
         for (int left = in.readInt(); left > 0; left--) {
             shards.put(in.readUTF(), ShardStatus.decode(in));
         }
-        Optional<Delivery> delivery =
-                in.available() == 0 ? Optional.empty() : Optional.of(new Delivery(in.readInt(), in.readLong()));
-        Optional<NodeResources> resources =
-                in.available() == 0 ? Optional.empty() : Optional.of(NodeResources.read(in));
-        Optional<Duration> worstFsync =
-                in.available() == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(in.readLong()));
-        boolean isKeepingUp = in.available() == 0 || in.readBoolean();
-        boolean reachesAll = in.available() == 0 || in.readBoolean();
-        boolean isDiskFull = in.available() > 0 && in.readBoolean();
+        if (in.available() == 0) {
+            return starting(problems, shards);
+        }
         return new NodeState(
                 version,
                 usableDiskBytes,
-                delivery,
-                resources,
+                Optional.of(new Delivery(in.readInt(), in.readLong())),
+                Optional.of(NodeResources.read(in)),
                 problems,
                 shards,
-                worstFsync,
-                isKeepingUp,
-                reachesAll,
-                isDiskFull);
+                Optional.of(Duration.ofNanos(in.readLong())),
+                in.readBoolean(),
+                in.readBoolean(),
+                in.readBoolean());
     }
 }

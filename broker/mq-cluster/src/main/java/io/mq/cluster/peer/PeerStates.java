@@ -5,7 +5,6 @@ import io.mq.core.cluster.ClusterDescription.Role;
 import io.mq.core.file.FsyncLatency;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,29 +40,20 @@ public final class PeerStates {
     private final Peers peers;
     private final LongSupplier nanoClock;
     private final Map<String, Sample> samples = new ConcurrentHashMap<>();
+    private final PeriodicPoll poll;
 
-    /** At most one request per node is outstanding. */
-    private final Map<String, CompletableFuture<?>> requests = new HashMap<>();
-
-    private long polledNanos;
     private volatile boolean reachesAll;
 
     public PeerStates(Peers peers, LongSupplier nanoClock) {
         this.peers = peers;
         this.nanoClock = nanoClock;
-        this.polledNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
+        this.poll = new PeriodicPoll(nanoClock.getAsLong());
     }
 
     /** Sends the requests that are due, and returns the latest responses of the other reachable members. */
     public List<Sample> poll(NodeInfo self, List<NodeInfo> members, FsyncLatency ownDisk) {
         long now = nanoClock.getAsLong();
-        if (now - polledNanos >= (ownDisk.isSlow() ? URGENT_INTERVAL : INTERVAL).toNanos()) {
-            polledNanos = now;
-            requests.values().removeIf(CompletableFuture::isDone);
-            members.stream()
-                    .filter(node -> !node.peerId().equals(self.peerId()) && !requests.containsKey(node.peerId()))
-                    .forEach(node -> requests.put(node.peerId(), ask(node, now, ownDisk)));
-        }
+        poll.step(now, ownDisk.isSlow() ? URGENT_INTERVAL : INTERVAL, self, members, node -> ask(node, now, ownDisk));
         samples.keySet().retainAll(members.stream().map(NodeInfo::peerId).toList());
         samples.values().removeIf(sample -> now - sample.askedNanos > LIFETIME.toNanos());
         reachesAll = samples.values().stream()

@@ -4,6 +4,7 @@ import io.mq.core.error.StartupException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -52,8 +53,11 @@ public interface Peers extends Closeable {
     /** Returns each reachable node once, including this node. The first node is the cluster coordinator. */
     List<NodeInfo> present();
 
-    /** Returns the number of reachable nodes that have not identified themselves yet. */
+    /** Returns the number of reachable nodes that have not identified themselves yet, or are {@link #tooOld}. */
     int unknown();
+
+    /** Returns the ids of the reachable nodes that are older than the previous release. They are not {@link #present}. */
+    Collection<String> tooOld();
 
     /** Announces updated information about this node. */
     void announce(NodeInfo self);

@@ -28,7 +28,6 @@ final class EntryLimits {
 
     /**
      * Caps the entry size for which Ratis allocates its buffers, unless the segment files already hold a larger entry.
-     * The value is the size of the largest entry that mq 0.2.0 could write to a segment file.
      */
     private static final int FILE_ENTRY_BYTES_MAX = 16 << 20;
 

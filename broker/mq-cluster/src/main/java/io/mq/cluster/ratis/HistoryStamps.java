@@ -1,18 +1,20 @@
 package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratisfixes.HistoryGuard;
+import io.mq.cluster.upgrade.TooOldException;
 import java.io.IOException;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet.Field;
 
 /**
  * Sends a leader's nonce and the relevant part of its {@link CommittedHistory} with each request. They travel in a
- * protobuf field that Ratis does not define, so older versions ignore them.
+ * protobuf field that Ratis does not define. A request without them comes from a version before 0.6.0.
  */
 record HistoryStamps(CommittedHistory history) implements HistoryGuard {
 
@@ -37,8 +39,12 @@ record HistoryStamps(CommittedHistory history) implements HistoryGuard {
     }
 
     private UnknownFieldSet stamp(long term, List<TermSpan> spans) {
+        return encode(history.nonceAsLeader(term), spans);
+    }
+
+    static UnknownFieldSet encode(long nonce, List<TermSpan> spans) {
         Field stamp = Field.newBuilder()
-                .addFixed64(history.nonceAsLeader(term))
+                .addFixed64(nonce)
                 .addLengthDelimited(ByteString.copyFrom(TermSpan.encode(spans)))
                 .build();
         return UnknownFieldSet.newBuilder().addField(FIELD, stamp).build();
@@ -48,9 +54,10 @@ record HistoryStamps(CommittedHistory history) implements HistoryGuard {
     public void check(Object request) throws IOException {
         boolean isAccepted = true;
         if (request instanceof AppendEntriesRequestProto append) {
-            isAccepted = !replacesCommitted(append) && tryFollow(append.getLeaderTerm(), append.getUnknownFields());
+            isAccepted = !replacesCommitted(append)
+                    && tryFollow(append.getServerRequest(), append.getLeaderTerm(), append.getUnknownFields());
         } else if (request instanceof InstallSnapshotRequestProto install) {
-            isAccepted = tryFollow(install.getLeaderTerm(), install.getUnknownFields());
+            isAccepted = tryFollow(install.getServerRequest(), install.getLeaderTerm(), install.getUnknownFields());
         }
         if (!isAccepted) {
             throw new IOException("this replica has committed entries that the leader lacks; see the cluster's health");
@@ -74,13 +81,14 @@ record HistoryStamps(CommittedHistory history) implements HistoryGuard {
         return false;
     }
 
-    private boolean tryFollow(long term, UnknownFieldSet fields) {
+    private boolean tryFollow(RaftRpcRequestProto header, long term, UnknownFieldSet fields) throws TooOldException {
         Field stamp = fields.getField(FIELD);
-        return stamp.getFixed64List().isEmpty()
-                || stamp.getLengthDelimitedList().isEmpty()
-                || history.tryFollow(
-                        term,
-                        stamp.getFixed64List().get(0),
-                        TermSpan.decode(stamp.getLengthDelimitedList().get(0).asReadOnlyByteBuffer()));
+        if (stamp.getFixed64List().isEmpty() || stamp.getLengthDelimitedList().isEmpty()) {
+            throw new TooOldException(header.getRequestorId().toStringUtf8());
+        }
+        return history.tryFollow(
+                term,
+                stamp.getFixed64List().get(0),
+                TermSpan.decode(stamp.getLengthDelimitedList().get(0).asReadOnlyByteBuffer()));
     }
 }

@@ -261,7 +261,7 @@ final class LargeEntries implements LargeContents {
     // --- receiving from the leader ---
 
     /**
-     * {@inheritDoc} Also handles a large entry that is not split into chunks, because a leader that runs version 0.2.0
+     * {@inheritDoc} Also handles a large entry that is not split into chunks, because a leader with a higher threshold
      * sends it whole.
      */
     @Override

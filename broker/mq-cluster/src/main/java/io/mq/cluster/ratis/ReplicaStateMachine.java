@@ -414,6 +414,11 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     @Override
+    public boolean isTooOld(String peerId) {
+        return context.events.isTooOld(peerId);
+    }
+
+    @Override
     public long firstReplayableIndex() {
         return context.events.mayReplayCheckpointed() ? 0 : checkpoint.durable().getIndex() + 1;
     }

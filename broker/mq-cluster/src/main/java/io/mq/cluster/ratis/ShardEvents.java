@@ -37,6 +37,11 @@ public interface ShardEvents {
         return false;
     }
 
+    /** Returns whether another replica runs a version that must be sent nothing. */
+    default boolean isTooOld(String peerId) {
+        return false;
+    }
+
     /** Returns how large the log may grow for absent replicas, given the disk's free space. */
     default CatchUpLimits catchUpLimits(long usableBytes) {
         return CatchUpLimits.NONE;

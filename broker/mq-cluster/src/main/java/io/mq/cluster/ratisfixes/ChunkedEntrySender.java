@@ -19,11 +19,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  */
 final class ChunkedEntrySender {
 
-    /**
-     * The suffix that is appended to the recipient's peer id in a request that carries a chunk. A follower that runs
-     * version 0.2.0 does not understand chunks. The suffix makes that follower reject the request as addressed to
-     * another replica.
-     */
+    /** mq 0.6.0 appends this suffix to the recipient's peer id in a request that carries a chunk. */
     private static final ByteString CHUNK_SUFFIX = ByteString.copyFromUtf8("/pieces");
 
     private final FollowerInfo follower;
@@ -95,9 +91,6 @@ final class ChunkedEntrySender {
         LogEntryProto chunk = contents.withChunk(placeholder, offset);
         offset = contents.nextOffset(chunk);
         nextIndex = index + 1;
-        ByteString recipient = logged.getServerRequest().getReplyId();
-        return sent.addEntries(chunk)
-                .setServerRequest(logged.getServerRequest().toBuilder().setReplyId(recipient.concat(CHUNK_SUFFIX)))
-                .build();
+        return sent.addEntries(chunk).build();
     }
 }

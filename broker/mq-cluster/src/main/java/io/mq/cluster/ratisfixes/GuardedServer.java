@@ -20,10 +20,12 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Wraps the Ratis server to intercept the requests from other nodes. The wrapper
- * {@linkplain AppendSequencer orders appends}, and rejects requests while a log is opening or closing.
+ * {@linkplain AppendSequencer orders appends}, applies the {@link RollbackGuard}, and rejects requests while a log is
+ * opening or closing.
  *
  * <p>The wrapper also rejects requests addressed to a different peer id, which Ratis 3.2.2 does not check. This matters
  * when a node loses its data and restarts at the same address with a new peer id. The leader keeps sending requests for
@@ -35,13 +37,20 @@ public final class GuardedServer {
     private GuardedServer() {}
 
     public static RaftServer of(RaftServer server) {
+        return of(server, Optional.empty());
+    }
+
+    static RaftServer of(RaftServer server, Optional<RollbackGuard> rollbacks) {
         return (RaftServer) Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, (proxy, method, arguments) -> {
                     Optional<RaftRpcRequestProto> header =
                             arguments != null && arguments.length == 1 ? header(arguments[0]) : Optional.empty();
-                    return header.isPresent()
-                            ? guard(server, recipient(server, header.get()), method, arguments[0])
-                            : invoke(server, method, arguments);
+                    if (header.isEmpty()) {
+                        return invoke(server, method, arguments);
+                    }
+                    CheckedSupplier<Object, IOException> handler =
+                            () -> guard(server, recipient(server, header.get()), method, arguments[0]);
+                    return rollbacks.isPresent() ? rollbacks.get().incoming(arguments[0], handler) : handler.get();
                 });
     }
 
@@ -95,9 +104,9 @@ public final class GuardedServer {
                 : rest;
     }
 
-    private static Object invoke(RaftServer server, Method method, Object... arguments) throws IOException {
+    static Object invoke(Object target, Method method, Object... arguments) throws IOException {
         try {
-            return method.invoke(server, arguments);
+            return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
             Throwables.throwIfUnchecked(e.getCause());
             throw IOUtils.asIOException(e.getCause());

@@ -71,10 +71,8 @@ public final class PatchedRpc implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            RaftServer guarded = GuardedServer.of(server);
-            return rollbacks
-                    .map(guard -> guard.outgoing(services(guard.incoming(guarded))))
-                    .orElseGet(() -> services(guarded));
+            GrpcServices services = services(GuardedServer.of(server, rollbacks));
+            return rollbacks.map(guard -> guard.outgoing(services)).orElse(services);
         }
 
         /** Replaces Ratis' method, which keeps its TLS contexts private. */

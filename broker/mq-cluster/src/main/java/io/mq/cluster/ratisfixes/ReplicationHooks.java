@@ -21,6 +21,9 @@ public interface ReplicationHooks {
      */
     boolean isTakingRequests();
 
+    /** Returns whether a follower runs a version that must be sent nothing. */
+    boolean isTooOld(String peerId);
+
     /** Returns the first entry that a new replica may replay. It must fetch the earlier ones as a snapshot. */
     long firstReplayableIndex();
 

@@ -247,8 +247,16 @@ final class RetryingAppender extends GrpcLogAppender {
         }
     }
 
+    /** {@inheritDoc} Blocks while the follower is too old, because Ratis would send heartbeats whatever the result. */
     @Override
     public boolean shouldSendAppendEntries() {
+        while (getServer().getStateMachine() instanceof ReplicationHooks hooks
+                && hooks.isTooOld(getFollowerId().toString())) {
+            if (!isRunning() || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+        }
         matchCommittedEntries();
         resendUnacknowledged();
         return chunks.isInProgress() || super.shouldSendAppendEntries();

@@ -1,8 +1,8 @@
 package io.mq.cluster.ratisfixes;
 
+import io.mq.cluster.upgrade.TooOldException;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -17,6 +17,7 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
+import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Keeps a rolled-back node out of elections and quorums. Each vote request and each reply carries the progress mark that
@@ -25,7 +26,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
  */
 public final class RollbackGuard {
 
-    /** A protobuf field number that Ratis does not use. Versions of mq up to 0.5.0 neither send nor read the field. */
+    /** A protobuf field number that Ratis does not use. A message without it comes from a version before 0.6.0. */
     private static final int MARK_FIELD = 10_001;
 
     private static final String PARAMETER = RollbackGuard.class.getName();
@@ -45,22 +46,24 @@ public final class RollbackGuard {
         return Optional.ofNullable(parameters).map(given -> given.get(PARAMETER, RollbackGuard.class));
     }
 
-    /** Wraps the server that receives the requests of other nodes. */
-    RaftServer incoming(RaftServer server) {
-        return proxy(RaftServer.class, (proxy, method, arguments) -> {
-            if (arguments != null && arguments[0] instanceof RequestVoteRequestProto request) {
-                return vote(server, request);
-            }
-            if (arguments != null && arguments[0] instanceof Message) {
-                check.requireCurrent();
-            }
-            return forward(server, method, arguments);
-        });
+    /** Checks a request from another node before and after {@code handler}, which passes it to Ratis. */
+    Object incoming(Object request, CheckedSupplier<Object, IOException> handler) throws IOException {
+        if (!(request instanceof RequestVoteRequestProto vote)) {
+            check.requireCurrent();
+            return handler.get();
+        }
+        check.compare(voter(vote), markIn(vote, candidate(vote)), candidate(vote));
+        return counted(vote, (RequestVoteReplyProto) handler.get()).toBuilder()
+                .mergeUnknownFields(markOf(candidate(vote)))
+                .build();
     }
 
     /** Wraps the transport that sends requests to other nodes. */
     GrpcServices outgoing(GrpcServices transport) {
-        return proxy(GrpcServices.class, new Outgoing(this, transport));
+        return (GrpcServices) Proxy.newProxyInstance(
+                GrpcServices.class.getClassLoader(),
+                new Class<?>[] {GrpcServices.class},
+                new Outgoing(this, transport));
     }
 
     /** Returns a server's transport without the wrapper, for code that needs its class. */
@@ -73,18 +76,11 @@ public final class RollbackGuard {
 
     private record Outgoing(RollbackGuard guard, GrpcServices transport) implements InvocationHandler {
         @Override
-        public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        public Object invoke(Object proxy, Method method, Object[] arguments) throws IOException {
             return arguments != null && arguments[0] instanceof RequestVoteRequestProto request
                     ? guard.askForVote(transport, request)
-                    : forward(transport, method, arguments);
+                    : GuardedServer.invoke(transport, method, arguments);
         }
-    }
-
-    private RequestVoteReplyProto vote(RaftServer server, RequestVoteRequestProto request) throws IOException {
-        check.compare(voter(request), markIn(request), candidate(request));
-        return counted(request, server.requestVote(request)).toBuilder()
-                .mergeUnknownFields(markOf(candidate(request)))
-                .build();
     }
 
     private RequestVoteReplyProto askForVote(GrpcServices transport, RequestVoteRequestProto request)
@@ -92,7 +88,7 @@ public final class RollbackGuard {
         check.requireCurrent();
         RequestVoteReplyProto reply = transport.requestVote(
                 request.toBuilder().mergeUnknownFields(markOf(voter(request))).build());
-        check.compare(candidate(request), markIn(reply), voter(request));
+        check.compare(candidate(request), markIn(reply, voter(request)), voter(request));
         return counted(request, reply);
     }
 
@@ -117,21 +113,12 @@ public final class RollbackGuard {
                 .build();
     }
 
-    private static byte[] markIn(Message message) {
+    private static byte[] markIn(Message message, String sender) throws TooOldException {
         List<ByteString> values =
                 message.getUnknownFields().getField(MARK_FIELD).getLengthDelimitedList();
-        return values.isEmpty() ? new byte[0] : values.get(0).toByteArray();
-    }
-
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-    }
-
-    private static Object forward(Object target, Method method, Object[] arguments) throws Throwable {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            throw e.getCause();
+        if (values.isEmpty()) {
+            throw new TooOldException(sender);
         }
+        return values.get(0).toByteArray();
     }
 }

@@ -1,6 +1,7 @@
 package io.mq.cluster.shard;
 
 import io.mq.cluster.peer.NodeInfo;
+import io.mq.cluster.peer.NodePoll;
 import io.mq.cluster.peer.NodeRequest;
 import io.mq.cluster.peer.Peers;
 import io.mq.core.broker.shard.ShardData;
@@ -51,8 +52,8 @@ public final class ChecksumMonitor {
     private final Supplier<Peers> peers;
     private final Watermark divergence;
 
-    /** The checksum responses by node id. Empty while no comparison is in progress. */
-    private final Map<String, CompletableFuture<byte[]>> answers = new HashMap<>();
+    /** The other replicas' checksums. Null while no comparison is in progress. */
+    private CompletableFuture<Map<NodeInfo, NavigableMap<Long, Long>>> answers;
 
     private NavigableMap<Long, Long> own = new TreeMap<>();
     private long comparedCheckpoint;
@@ -106,34 +107,24 @@ public final class ChecksumMonitor {
         }
         long checkpoint = data.checkpointer().completedNanos();
         boolean isDue = checkpoint != comparedCheckpoint || retries > 0;
-        if (answers.isEmpty() && isDue && replicas.contains(self.peerId())) {
-            ask(members.stream()
+        if (answers == null && isDue && replicas.contains(self.peerId())) {
+            List<NodeInfo> others = members.stream()
                     .filter(node ->
                             replicas.contains(node.peerId()) && !node.peerId().equals(self.peerId()))
-                    .toList());
-            // If no node was asked, leave the checkpoint marked as not compared, so that the next step tries again.
-            // This happens just after startup, before the other nodes have been discovered.
-            comparedCheckpoint = answers.isEmpty() ? comparedCheckpoint : checkpoint;
+                    .toList();
+            own = others.isEmpty() ? new TreeMap<>() : data.state().checksum().samples();
+            // Just after startup, the other nodes are not discovered yet, and the next step tries again.
+            if (!own.isEmpty()) {
+                NodeRequest request = new NodeRequest.AskChecksums(shard);
+                answers = NodePoll.start(peers.get(), others, request, ASK_TIMEOUT, ChecksumMonitor::decode);
+                comparedCheckpoint = checkpoint;
+            }
         }
-        if (!answers.isEmpty() && answers.values().stream().allMatch(CompletableFuture::isDone)) {
+        if (answers != null && answers.isDone()) {
             Map<String, NavigableMap<Long, Long>> others = new HashMap<>();
-            answers.forEach((node, answer) -> {
-                if (!answer.isCompletedExceptionally()) {
-                    others.put(node, decode(answer.join()));
-                }
-            });
-            answers.clear();
+            answers.join().forEach((node, checksums) -> others.put(node.nodeId(), checksums));
+            answers = null;
             handleComparison(ChecksumComparison.of(own, others, replicas.size()));
-        }
-    }
-
-    private void ask(List<NodeInfo> others) {
-        own = others.isEmpty() ? new TreeMap<>() : data.state().checksum().samples();
-        // Send the request only if this replica has checksums. This also keeps it away from older nodes: replicas
-        // record checksums only once the feature level guarantees that all nodes understand AskChecksums.
-        if (!own.isEmpty()) {
-            byte[] request = new NodeRequest.AskChecksums(shard).encoded();
-            others.forEach(node -> answers.put(node.nodeId(), peers.get().ask(node.nodeId(), request, ASK_TIMEOUT)));
         }
     }
 

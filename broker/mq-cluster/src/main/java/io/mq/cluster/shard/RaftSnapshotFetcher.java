@@ -68,7 +68,7 @@ public final class RaftSnapshotFetcher {
     /** The leader retries at once, so an older failure means that the replica no longer needs a snapshot. */
     private static final Duration FAILURE_SHOWN = Duration.ofSeconds(10);
 
-    /** Well below the minute after which a sender of any version closes a snapshot that is not read. */
+    /** Well below the minute after which the sender closes a snapshot that is not read. */
     private static final Duration KEEP_OPEN_INTERVAL = Duration.ofSeconds(10);
 
     /** Keeps the retries of a fetch from downloading the same corrupt objects all the time. */

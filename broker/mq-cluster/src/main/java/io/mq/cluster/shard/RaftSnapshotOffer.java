@@ -13,8 +13,7 @@ import java.util.Map;
 /**
  * Describes a snapshot that is open for transfer: the id to use in read requests, and the snapshot's pieces.
  *
- * @param damaged the pieces that the sender could not repair, each with the ranges for which it still seeks a copy. It
- *     is encoded last, because versions before 0.5.0 neither send nor read it.
+ * @param damaged the pieces that the sender could not repair, each with the ranges for which it still seeks a copy
  */
 public record RaftSnapshotOffer(long snapshot, List<SnapshotPiece> pieces, Map<String, List<DamagedOffsets>> damaged) {
 
@@ -46,7 +45,7 @@ public record RaftSnapshotOffer(long snapshot, List<SnapshotPiece> pieces, Map<S
             pieces.add(new SnapshotPiece(in.readUTF(), in.readLong()));
         }
         Map<String, List<DamagedOffsets>> damaged = new HashMap<>();
-        for (int i = in.available() > 0 ? in.readInt() : 0; i > 0; i--) {
+        for (int i = in.readInt(); i > 0; i--) {
             List<DamagedOffsets> ranges = new ArrayList<>();
             damaged.put(in.readUTF(), ranges);
             for (int j = in.readInt(); j > 0; j--) {

@@ -102,7 +102,7 @@ public final class RaftSnapshotServer implements Closeable {
         ByteBuffer bytes = ByteBuffer.allocate(Math.max(0, Math.min(request.bytesMax(), BYTES_MAX)));
         String name = found.snapshot.pieces().get(request.piece()).name();
         if (request.offset() == 0 && !found.begunPieces.add(request.piece())) {
-            // A receiver of any version starts a piece again only if the piece has failed its verification.
+            // A receiver starts a piece again only if the piece has failed its verification.
             data.reportDamage(name, "another node found this segment damaged");
         }
         try {

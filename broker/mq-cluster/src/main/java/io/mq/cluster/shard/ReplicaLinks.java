@@ -9,6 +9,7 @@ import io.mq.core.command.LogPosition;
 import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.RaftLog.Replica;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -61,6 +62,12 @@ public final class ReplicaLinks implements ShardEvents, ProposalRoute {
     @Override
     public boolean isFrozen() {
         return components.get().data().isFrozen();
+    }
+
+    @Override
+    public boolean isTooOld(String peerId) {
+        Collection<String> nodes = peers.get().tooOld();
+        return !nodes.isEmpty() && nodes.contains(ClusterIdentity.nodeOf(peerId));
     }
 
     @Override

@@ -61,12 +61,10 @@ class ClusterClockTest {
     private void compare(Node... view) {
         now += 1000;
         for (Node node : view) {
-            node.monitor.step(
-                    Stream.of(view)
-                            .map(each -> each.id)
-                            .filter(id -> !id.equals(node.id))
-                            .toList(),
-                    false);
+            node.monitor.step(Stream.of(view)
+                    .map(each -> each.id)
+                    .filter(id -> !id.equals(node.id))
+                    .toList());
         }
     }
 
@@ -183,16 +181,15 @@ class ClusterClockTest {
     }
 
     @Test
-    void amongOlderNodesAStepBoundsTheTimeUntilItIsUndone() {
+    void withoutAComparisonAStepBoundsTheTimeUntilItIsUndone() {
         Node node = new Node(0);
         node.skew = -HOUR;
-        node.monitor.step(List.of(), true);
-        assertThat(node.monitor.isSet()).isTrue();
+        node.monitor.step(List.of());
         assertThat(node.errors()).containsExactly(-HOUR, 0L);
         assertThat(node.clock.problem().orElseThrow()).contains("jumped by 3600 s");
 
         node.skew = 0;
-        node.monitor.step(List.of(), true);
+        node.monitor.step(List.of());
         assertRight(node);
     }
 
@@ -227,8 +224,8 @@ class ClusterClockTest {
             asked.add(node);
             return new CompletableFuture<>();
         });
-        monitor.step(List.of("n2"), false);
-        monitor.step(List.of("n2"), false);
+        monitor.step(List.of("n2"));
+        monitor.step(List.of("n2"));
 
         assertThat(asked).containsExactly("n2");
     }

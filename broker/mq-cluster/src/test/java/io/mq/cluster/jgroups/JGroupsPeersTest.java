@@ -10,6 +10,7 @@ import io.mq.cluster.peer.ClusterConfigs;
 import io.mq.cluster.peer.NodeInfo;
 import io.mq.cluster.peer.NodeInfos;
 import io.mq.cluster.peer.Peers;
+import io.mq.cluster.upgrade.TooOldException;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import io.mq.core.error.StartupException;
@@ -299,12 +300,9 @@ class JGroupsPeersTest {
         awaitNodes(first, "n0", "n1");
     }
 
-    /**
-     * The upgraded node logs that the old node's feature level is too low. The old node logs only that it does not
-     * understand the response, because version 0.2.0 knows nothing of feature levels.
-     */
+    /** All releases log the same warning for node information that they cannot read. */
     @Test
-    void nodeBelowFeatureLevelSeesItsPeerAndBothLogAWarning() throws IOException {
+    void nodeThatIsTooOldSeesItsPeerButIsRefusedAndBothLogIt() throws IOException {
         choosePorts(2);
         List<String> logged = new CopyOnWriteArrayList<>();
         Handler log = new Handler() {
@@ -322,17 +320,26 @@ class JGroupsPeersTest {
         Logger logger = Logger.getLogger(JGroupsPeers.class.getName());
         logger.addHandler(log);
         try {
-            Peers upgraded = connect(0, NodeInfos.withLevels("n0", FeatureLevels.NEWEST, FeatureLevels.NEWEST));
-            Peers old = connect(1, NodeInfos.withLevels("n1", FeatureLevels.FIRST, FeatureLevels.FIRST));
+            Peers upgraded = connect(0);
+            Peers old = connect(1, NodeInfos.withLevels("n1", FeatureLevels.RELEASE_0_6 - 1, FeatureLevels.FIRST));
             awaitNodes(old, "n0", "n1");
-            awaitNodes(upgraded, "n0", "n1");
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(logged)
+                            .contains(TooOldException.advice("n1"))
+                            .anyMatch(line -> line.startsWith("n0 sent node information")));
+
+            assertThat(upgraded.tooOld()).containsExactly("n1");
+            assertThat(upgraded.present()).extracting(NodeInfo::nodeId).containsExactly("n0");
+            assertThat(old.ask("n0", new byte[] {1}, SOON))
+                    .failsWithin(SOON)
+                    .withThrowableThat()
+                    .withMessageContaining("upgrade all nodes to 0.6.0 first");
+
+            open.remove(1).close();
+            await().atMost(SOON).until(() -> upgraded.tooOld().isEmpty());
         } finally {
             logger.removeHandler(log);
         }
-        assertThat(logged)
-                .anySatisfy(line -> assertThat(line).contains("node 'n1' supports only levels up to 1"))
-                .anySatisfy(line ->
-                        assertThat(line).startsWith("n0 sent node information").endsWith("upgrade the older node"));
     }
 
     /**

@@ -48,6 +48,11 @@ class LeaderCoordinatorTest {
         }
 
         @Override
+        public List<String> tooOld() {
+            return List.of();
+        }
+
+        @Override
         public void announce(NodeInfo self) {
             throw new UnsupportedOperationException();
         }

@@ -9,13 +9,13 @@ import io.mq.cluster.peer.NodeRequest;
 import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.task.BackgroundTask;
 import io.mq.core.task.BackgroundTasks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -156,8 +156,8 @@ class VoterCoordinatorTest {
                     false,
                     true,
                     1,
-                    1,
-                    1,
+                    FeatureLevels.NEWEST,
+                    FeatureLevels.NEWEST,
                     Set.of(),
                     Optional.empty(),
                     0,
@@ -165,18 +165,6 @@ class VoterCoordinatorTest {
             nodes.add(NodeInfo.decode(node.encoded()));
         }
         return nodes;
-    }
-
-    @Test
-    void nodeOfOlderVersionHasNoZone() throws IOException {
-        byte[] bytes = inZones("a").get(0).encoded();
-        int laterBytes = Short.BYTES + 2 * Integer.BYTES + Byte.BYTES;
-        byte[] older = Arrays.copyOf(bytes, bytes.length - laterBytes - Short.BYTES - "a".length());
-        // An older node with certificates counts as secured.
-        assertThat(NodeInfo.decode(older))
-                .usingRecursiveComparison()
-                .ignoringFields("usesSignIn")
-                .isEqualTo(inZones("").get(0));
     }
 
     @Test

@@ -1,10 +1,14 @@
 package io.mq.cluster.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.mq.cluster.upgrade.TooOldException;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.config.SocketAddresses.HostAndPort;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -27,10 +31,24 @@ class NodeInfoTest {
     }
 
     @Test
-    void nodeOfOlderVersionHasNoKafkaAddress() throws IOException {
+    void previousReleaseSendsNeitherReplicationFactorNorSignIn() throws IOException {
         byte[] bytes = LISTENING.encoded();
-        byte[] older = Arrays.copyOf(bytes, bytes.length - Short.BYTES - "kafka".length() - 2 * Integer.BYTES - 1);
 
-        assertThat(NodeInfo.decode(older)).isEqualTo(PLAIN);
+        assertThat(NodeInfo.decode(Arrays.copyOf(bytes, bytes.length - Integer.BYTES - 1)))
+                .isEqualTo(LISTENING);
+    }
+
+    @Test
+    void earlierReleasesAreTooOld() {
+        byte[] withLevel =
+                NodeInfos.withLevels("n1", FeatureLevels.RELEASE_0_6 - 1, 1).encoded();
+        // Two levels, the key count, the TLS flag, the zone, the Kafka address, the factor and the sign-in flag.
+        int laterBytes = 5 * Integer.BYTES + 2 * Short.BYTES + 2;
+
+        for (byte[] old : List.of(withLevel, Arrays.copyOf(withLevel, withLevel.length - laterBytes))) {
+            assertThatExceptionOfType(TooOldException.class)
+                    .isThrownBy(() -> NodeInfo.decode(old))
+                    .withMessageContainingAll("'n1'", "upgrade all nodes to 0.6.0 first");
+        }
     }
 }

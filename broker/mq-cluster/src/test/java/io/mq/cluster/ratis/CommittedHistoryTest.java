@@ -1,8 +1,10 @@
 package io.mq.cluster.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.mq.cluster.upgrade.TooOldException;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.file.SimulatedDisk.Survival;
 import java.io.IOException;
@@ -44,7 +46,9 @@ class CommittedHistoryTest {
     }
 
     private static void assertRejects(HistoryStamps follower, Object request) {
-        assertThatIOException().isThrownBy(() -> follower.check(request));
+        assertThatIOException()
+                .isThrownBy(() -> follower.check(request))
+                .withMessageContaining("that the leader lacks");
     }
 
     @Test
@@ -58,9 +62,9 @@ class CommittedHistoryTest {
 
     @Test
     void onlyUncommittedEntriesMayBeReplaced() throws IOException {
-        replica("111").check(append(2, 3));
+        replica("111").check(replica("").stamp(append(2, 3)));
 
-        assertRejects(replica("111"), append(2, 2));
+        assertRejects(replica("111"), replica("").stamp(append(2, 2)));
     }
 
     @Test
@@ -88,6 +92,14 @@ class CommittedHistoryTest {
         successor.history().applied(3, 6);
 
         assertRejects(replica("1111"), successor.stamp(snapshot(4)));
+    }
+
+    @Test
+    void leaderWithoutStampsIsTooOld() {
+        assertThatExceptionOfType(TooOldException.class)
+                .isThrownBy(() -> replica("11").check(heartbeat(1)));
+        assertThatExceptionOfType(TooOldException.class)
+                .isThrownBy(() -> replica("11").check(snapshot(1)));
     }
 
     @Test

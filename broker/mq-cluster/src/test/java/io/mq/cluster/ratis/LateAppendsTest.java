@@ -99,6 +99,7 @@ class LateAppendsTest {
     private AppendEntriesRequestProto.Builder request(long term, TermIndex previous, long commitIndex) {
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(head())
+                .setUnknownFields(HistoryStamps.encode(TermSpan.NO_NONCE, List.of()))
                 .setLeaderTerm(term)
                 .setPreviousLog(previous.toProto())
                 .setLeaderCommit(commitIndex);
@@ -169,6 +170,7 @@ class LateAppendsTest {
         ShardStatus before = follower.shard().status();
         InstallSnapshotRequestProto.Builder late = InstallSnapshotRequestProto.newBuilder()
                 .setServerRequest(head())
+                .setUnknownFields(HistoryStamps.encode(TermSpan.NO_NONCE, List.of()))
                 .setLeaderTerm(before.term())
                 .setLastRaftConfigurationLogEntryProto(
                         follower.division().getRaftLog().get(0));

@@ -439,6 +439,7 @@ class ReplicaSafetyTest {
                         .setReplyId(ByteString.copyFromUtf8(follower.id()))
                         .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
                                 follower.node().group(SingleReplica.SHARD))))
+                .setUnknownFields(HistoryStamps.encode(TermSpan.NO_NONCE, List.of()))
                 .setLeaderTerm(previous.term())
                 .setPreviousLog(
                         TermIndex.valueOf(previous.term(), previous.index()).toProto());

@@ -39,7 +39,7 @@ class SeparatePayloadsTest {
     private final List<String> submitted = new ArrayList<>();
     private ReplicaGroup group;
 
-    /** Simulates a node that may still be downgraded to a version without a payload log. */
+    /** Simulates a node that is about to turn on encryption. */
     private static final class InlinePayloads implements ShardEvents {
 
         @Override

@@ -87,6 +87,11 @@ class GuardedServerTest {
     }
 
     @Test
+    void chunkFromThePreviousReleaseReachesRatis() throws IOException {
+        assertThat(server.appendEntriesAsync(append("n3.2/pieces"))).isCompleted();
+    }
+
+    @Test
     void requestForAFormerPeerIdIsRejected() {
         assertThatIOException()
                 .isThrownBy(() -> server.appendEntriesAsync(append("n3.1")))

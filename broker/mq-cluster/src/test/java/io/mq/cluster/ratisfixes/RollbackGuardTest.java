@@ -1,36 +1,52 @@
 package io.mq.cluster.ratisfixes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.mq.cluster.upgrade.TooOldException;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 
 class RollbackGuardTest {
 
-    private static final RequestVoteRequestProto VOTE = RequestVoteRequestProto.getDefaultInstance();
+    private static final RequestVoteRequestProto VOTE = RequestVoteRequestProto.newBuilder()
+            .setServerRequest(RaftRpcRequestProto.newBuilder()
+                    .setReplyId(RaftPeerId.valueOf("voter").toByteString())
+                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.randomId())))
+            .build();
 
     private final Node candidate = new Node();
     private final Node voter = new Node();
     private int handledRequests;
 
     private final RaftServer ratis = fake(RaftServer.class, (proxy, method, arguments) -> {
+        if (method.getName().equals("getId")) {
+            return RaftPeerId.valueOf("voter");
+        } else if (method.getName().equals("getDivision")) {
+            return fake(RaftServer.Division.class, (division, getter, none) -> null);
+        }
         handledRequests++;
         return RequestVoteReplyProto.newBuilder()
                 .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(true))
                 .build();
     });
 
-    private final RaftServer guarded = voter.guard().incoming(ratis);
+    private final RaftServer guarded = GuardedServer.of(ratis, Optional.of(voter.guard()));
 
     @Test
     void rolledBackNodeNeitherVotesNorAcknowledges() {
@@ -39,7 +55,8 @@ class RollbackGuardTest {
         assertThatIOException().isThrownBy(() -> askForVote(guarded, VOTE));
         assertThatIOException()
                 .isThrownBy(() -> guarded.appendEntriesAsync(AppendEntriesRequestProto.getDefaultInstance())
-                        .join());
+                        .join())
+                .withMessage("rolled back");
         assertThat(handledRequests).isZero();
     }
 
@@ -62,9 +79,12 @@ class RollbackGuardTest {
     }
 
     @Test
-    void versionsWithoutMarksVoteAndGetVotes() throws IOException {
-        assertThat(askForVote(ratis, VOTE).getServerReply().getSuccess()).isTrue();
-        assertThat(guarded.requestVote(VOTE).getServerReply().getSuccess()).isTrue();
+    void versionsWithoutMarksNeitherGetVotesNorGiveThem() {
+        assertThatExceptionOfType(TooOldException.class).isThrownBy(() -> guarded.requestVote(VOTE));
+        assertThat(handledRequests).isZero();
+
+        assertThatExceptionOfType(TooOldException.class).isThrownBy(() -> askForVote(ratis, VOTE));
+        assertThat(candidate.votes).isZero();
     }
 
     private RequestVoteReplyProto askForVote(RaftServer server, RequestVoteRequestProto request) throws IOException {

@@ -3,7 +3,6 @@ package io.mq.core.broker.shard;
 import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.checkpoint.Checkpointer;
 import io.mq.core.checkpoint.IncomingRaftSnapshot;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.error.StartupException;
@@ -266,14 +265,11 @@ public final class ShardData implements Closeable {
     /**
      * Returns whether the Raft log may store the payloads of large entries in separate files. Thread-safe.
      *
-     * <p>The result is false during an upgrade from a version that cannot read payload files. It is also false while
-     * encryption is configured but not active yet: payload files are reused instead of deleted, so unencrypted messages
-     * would remain on disk.
+     * <p>The result is false while encryption is configured but not active yet: payload files are reused instead of
+     * deleted, so unencrypted messages would remain on disk.
      */
     public boolean mayUsePayloadFiles() {
-        boolean isEncryptionPending =
-                keyring.masterKeyId().isPresent() && state.keys().masterKeyId().isEmpty();
-        return state.featureLevel() >= FeatureLevels.PAYLOADS && !isEncryptionPending;
+        return keyring.masterKeyId().isEmpty() || state.keys().masterKeyId().isPresent();
     }
 
     /** Returns the free disk space below which publishing is refused. */
