@@ -182,6 +182,29 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <mq.system.server-jar>${project.basedir}/../../mq-server/target/mq-server.jar</mq.system.server-jar>
+                <!-- Without the optimizing compiler, the server starts faster and skips its warm-up. -->
+                <mq.system.server-jvm>-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 @${project.basedir}/../../server-config/jvm.options</mq.system.server-jvm>
+              </systemPropertyVariables>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

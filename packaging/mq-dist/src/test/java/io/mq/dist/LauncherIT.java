@@ -49,7 +49,7 @@ class LauncherIT {
             snapshot restore,        /mq-server.jar|snapshot|restore|
             snapshot list,           /mq-cli.jar|snapshot|list|
             snapshot list --store-url=s, /mq-server.jar|snapshot|list|--store-url=s|
-            bench unary,             /mq-bench.jar|unary|
+            bench mixed,             /mq-bench.jar|mixed|
             chaos --rounds 1,        .jar|--rounds|1|
             cluster drain dev,       /mq-cli.jar|cluster|drain|dev|
             publish t '' '*',        /mq-cli.jar|publish|t||*|
@@ -81,7 +81,7 @@ class LauncherIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"status", "secure", "inspect", "recover", "bench unary", "chaos"})
+    @ValueSource(strings = {"status", "secure", "inspect", "recover", "bench mixed", "chaos"})
     void commandAddsNoCollectorToThatOfTheEnvironment(String command) throws IOException {
         assertThat(shell.run("usr/bin/mq " + command)).containsPattern("\\|-XX:\\+Use\\w+GC\\|");
         assertThat(shell.run("JAVA_TOOL_OPTIONS=-XX:+UseG1GC usr/bin/mq " + command))

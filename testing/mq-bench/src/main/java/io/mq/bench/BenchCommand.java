@@ -1,38 +1,14 @@
 package io.mq.bench;
 
 import io.mq.bench.calls.CallsCommand;
-import io.mq.bench.churn.ChurnCommand;
-import io.mq.bench.delivery.DeliveryCommand;
-import io.mq.bench.delivery.FiltersCommand;
-import io.mq.bench.echo.StreamCommand;
-import io.mq.bench.echo.UnaryCommand;
-import io.mq.bench.groups.ClustersCommand;
-import io.mq.bench.groups.GroupsCommand;
-import io.mq.bench.groups.MembersCommand;
+import io.mq.bench.features.FeaturesCommand;
 import io.mq.bench.jms.JmsCommand;
-import io.mq.bench.latency.AllocationCommand;
-import io.mq.bench.latency.LatencyCommand;
-import io.mq.bench.load.ConsumeCommand;
-import io.mq.bench.load.MixedCommand;
-import io.mq.bench.load.ProduceCommand;
-import io.mq.bench.micro.CompactionCommand;
+import io.mq.bench.load.LatencyCommand;
+import io.mq.bench.load.LoadCommand;
 import io.mq.bench.micro.MicroCommand;
-import io.mq.bench.neighbours.NeighboursCommand;
 import io.mq.bench.peers.GuardCommand;
 import io.mq.bench.peers.PeersCommand;
 import io.mq.bench.peers.QueuesCommand;
-import io.mq.bench.peers.chart.ChartCommand;
-import io.mq.bench.scale.ScaleCommand;
-import io.mq.bench.security.SecuredStartCommand;
-import io.mq.bench.security.SecurityCommand;
-import io.mq.bench.state.DelayedCommand;
-import io.mq.bench.state.QueueStateCommand;
-import io.mq.bench.state.SchedulesCommand;
-import io.mq.bench.store.ReplaceNodeCommand;
-import io.mq.bench.store.SnapshotCommand;
-import io.mq.bench.store.SnapshotLoadCommand;
-import io.mq.bench.store.StartCommand;
-import io.mq.bench.store.TieredCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,40 +17,18 @@ import picocli.CommandLine.ScopeType;
 /** The entry point of {@code mq bench}, with one subcommand per benchmark. */
 @Command(
         name = "mq bench",
-        description = "Benchmark mq against a baseline: an echo call on the same server, or other brokers.",
+        description = "Benchmark mq's features, compare it with other brokers or builds, or run your own load.",
         subcommands = {
-            ProduceCommand.class,
-            ConsumeCommand.class,
-            MixedCommand.class,
-            UnaryCommand.class,
-            CallsCommand.class,
-            StreamCommand.class,
+            LoadCommand.Produce.class,
+            LoadCommand.Consume.class,
+            LoadCommand.Mixed.class,
             LatencyCommand.class,
-            AllocationCommand.class,
-            NeighboursCommand.class,
-            ScaleCommand.class,
-            ChurnCommand.class,
-            SecurityCommand.class,
-            SecuredStartCommand.class,
-            GroupsCommand.class,
-            MembersCommand.class,
-            ClustersCommand.class,
-            DeliveryCommand.class,
-            FiltersCommand.class,
+            FeaturesCommand.class,
             PeersCommand.class,
             QueuesCommand.class,
-            GuardCommand.class,
             JmsCommand.class,
-            QueueStateCommand.class,
-            DelayedCommand.class,
-            SchedulesCommand.class,
-            SnapshotCommand.class,
-            SnapshotLoadCommand.class,
-            TieredCommand.class,
-            ReplaceNodeCommand.class,
-            StartCommand.class,
-            CompactionCommand.class,
-            ChartCommand.class,
+            CallsCommand.class,
+            GuardCommand.class,
             MicroCommand.class
         },
         sortOptions = false)

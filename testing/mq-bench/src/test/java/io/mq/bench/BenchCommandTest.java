@@ -31,19 +31,11 @@ class BenchCommandTest {
         "produce, --bytes, 7",
         "produce, --partitions, 0",
         "mixed, --rate, -1",
-        "unary, --in-flight, 0",
-        "unary, --rounds, 0",
         "latency, --rate, 0",
-        "scale, --partitions, 1",
-        "scale, --subscriptions, 1",
-        "churn, --gc-minutes, 0",
         "queues, --runs, 0",
-        "queue-state, --messages, 1",
-        "delayed, --batch, 0",
-        "delivery, --rounds, 0",
-        "filters, --rounds, 0",
         "calls, --rounds, 0",
-        "allocation, --rate, 0",
+        "features, --rounds, 0",
+        "features, --percent, 0",
         "peers, --cold-runs, 0",
         "peers, --runs, 0"
     })
@@ -62,7 +54,7 @@ class BenchCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"delivery, 1", "jms, 1", "allocation, 1", "clusters, 1", "start, 1", "guard, 2"})
+    @CsvSource({"features, 1", "jms, 1", "guard, 2"})
     void missingJarIsRefusedUnderEveryNameOfTheOption(String name, int status, @TempDir Path temporary) {
         for (String option : List.of("--jar", "--beside", "--baseline-jar")) {
             Path jar = temporary.resolve("missing" + option);
@@ -78,6 +70,8 @@ class BenchCommandTest {
         "queues --fsync-delay 2s, is not a duration",
         "jms --fsync-delay=-1ms, is not a duration",
         "guard --fsync-delay 0.5ms, is not a duration",
+        "features --only reed, 'reed' is not a scenario",
+        "features --only due --apis kafka, none of these scenarios",
         "peers --only consume-json-zstd, with --kafka-client",
         "peers --fetch-compression none, needs --kafka-client"
     })
@@ -98,14 +92,6 @@ class BenchCommandTest {
 
         assertThat(command.execute("peers", "--data-dir", file.toString())).isEqualTo(BAD_OPTION);
         assertThat(errors.toString()).contains("--data-dir " + file + " cannot be used: " + file + " is a file");
-    }
-
-    @Test
-    void aChartThatCannotBeWrittenIsRefusedBeforeTheRun(@TempDir Path temporary) {
-        for (Path file : List.of(temporary, temporary.resolve("missing/peers.svg"))) {
-            assertThat(command.execute("peers", "--chart", file.toString())).isEqualTo(BAD_OPTION);
-            assertThat(errors.toString()).contains("--chart " + file + " cannot be written");
-        }
     }
 
     @Test

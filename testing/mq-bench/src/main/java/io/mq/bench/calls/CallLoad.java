@@ -1,7 +1,7 @@
 package io.mq.bench.calls;
 
 import com.google.protobuf.ByteString;
-import io.mq.bench.peers.broker.CleanupStack;
+import io.mq.bench.process.CleanupStack;
 import io.mq.bench.process.CpuTime;
 import io.mq.bench.server.HeapAllocation;
 import io.mq.client.MqClient;

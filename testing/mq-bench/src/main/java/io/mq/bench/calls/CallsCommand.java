@@ -8,16 +8,15 @@ import io.mq.bench.compare.Summary;
 import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
-import io.mq.bench.peers.broker.CleanupStack;
-import io.mq.bench.server.Directories;
+import io.mq.bench.process.CleanupStack;
 import io.mq.bench.server.Endpoint;
 import io.mq.bench.server.HeapAllocation;
+import io.mq.bench.server.Servers;
 import io.mq.client.MqClient;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -141,13 +140,10 @@ public final class CallsCommand implements Callable<Integer> {
 
     private CallLoad startServer(CleanupStack cleanup) throws IOException {
         Optional<Path> jar = otherBuild.jar();
-        Path directory = Files.createTempDirectory("mq-bench");
-        cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
-        ServerOptions options = ServerOptions.in(directory).asShipped().with(HeapAllocation.ON_LOOPBACK);
+        Path directory = cleanup.temporaryDirectory();
+        ServerOptions options = Servers.shipped(directory, jar).with(HeapAllocation.ON_LOOPBACK);
         Instant launched = Instant.now();
-        ServerProcess server = cleanup.register(
-                () -> ServerProcess.launch(jar.map(options::withJar).orElse(options)));
-        server.awaitReady();
+        ServerProcess server = Servers.start(options, cleanup);
         Instant ready = Instant.now();
         MqClient client = Endpoint.open(server.grpcAddress()).client();
         cleanup.<Closeable>register(() -> client::close);

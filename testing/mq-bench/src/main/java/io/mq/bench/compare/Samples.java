@@ -41,10 +41,6 @@ public final class Samples<S, T> {
         return Summary.of(values(side, figure));
     }
 
-    public Medians medians(S measured, S reference, ToDoubleFunction<T> figure) {
-        return new Medians(Median.of(values(measured, figure)), Median.of(values(reference, figure)));
-    }
-
     /** Returns the figure of {@code measured} divided by that of {@code reference}, for each round. */
     public List<Double> ratios(S measured, S reference, ToDoubleFunction<T> figure) {
         List<Double> dividends = values(measured, figure);

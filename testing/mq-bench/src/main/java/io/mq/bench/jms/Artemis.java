@@ -1,12 +1,10 @@
 package io.mq.bench.jms;
 
 import io.mq.bench.peers.broker.BrokerProcess;
-import io.mq.bench.peers.broker.CleanupStack;
-import io.mq.bench.server.Directories;
+import io.mq.bench.process.CleanupStack;
 import io.mq.testkit.process.Ports;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.XAConnectionFactory;
-import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -44,8 +42,7 @@ final class Artemis {
     static Provider start(int bufferTimeoutNanos, String options, List<String> launcher, CleanupStack cleanup)
             throws IOException {
         Path libraries = libraries();
-        Path directory = Files.createTempDirectory("mq-bench-artemis");
-        cleanup.<Closeable>register(() -> () -> Directories.delete(directory));
+        Path directory = cleanup.temporaryDirectory();
         int port = Ports.free();
         Path config =
                 Files.writeString(directory.resolve("broker.xml"), BROKER_XML.formatted(bufferTimeoutNanos, port));

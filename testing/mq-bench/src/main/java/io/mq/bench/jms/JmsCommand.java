@@ -1,18 +1,19 @@
 package io.mq.bench.jms;
 
-import io.mq.bench.compare.Medians;
+import io.mq.bench.compare.Median;
 import io.mq.bench.compare.Rounds;
 import io.mq.bench.compare.Samples;
 import io.mq.bench.compare.Summary;
 import io.mq.bench.option.OtherBuildMixin;
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
-import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.workload.Workload;
+import io.mq.bench.process.CleanupStack;
 import io.mq.bench.server.FsyncDelay;
-import io.mq.bench.server.ServerMixin;
+import io.mq.bench.server.Servers;
 import io.mq.jms.MqConnectionFactory;
 import io.mq.jms.MqXAConnectionFactory;
+import io.mq.testkit.process.ServerOptions;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,9 +123,9 @@ public final class JmsCommand implements Callable<Integer> {
         Map<String, Object> results = new LinkedHashMap<>(fsyncDelay.toResults());
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
             Provider artemis = Artemis.start(bufferTimeoutNanos, artemisOptions, launcher, cleanup);
-            String address = cleanup.register(() -> ServerMixin.start(jar, false, Map.of(), launcher))
-                    .endpoint()
-                    .address();
+            ServerOptions options = Servers.shipped(cleanup.temporaryDirectory(), jar);
+            String address =
+                    Servers.start(options.launchedBy(launcher), cleanup).grpcAddress();
             String url = Provider.url(address, false, mqOptions);
             Provider mq = new Provider(
                     new MqConnectionFactory(Provider.url(address, true, mqOptions)),
@@ -151,9 +152,10 @@ public final class JmsCommand implements Callable<Integer> {
         });
         Map<String, Object> results = new LinkedHashMap<>();
         byWorkload.forEach((workload, samples) -> {
-            Medians both = samples.medians(mq, artemis, value -> value);
+            double ofMq = Median.of(samples.of(mq));
+            double ofArtemis = Median.of(samples.of(artemis));
             Map<String, Object> row =
-                    new TreeMap<>(Map.of("mq", both.measured(), "artemis", both.reference(), "ratio", both.ratio()));
+                    new TreeMap<>(Map.of("mq", ofMq, "artemis", ofArtemis, "ratio", ofMq / ofArtemis));
             row.put(
                     "round_ratios",
                     Summary.of(samples.ratios(mq, artemis, value -> value)).toResults());

@@ -1,6 +1,5 @@
 package io.mq.bench.jms;
 
-import io.mq.bench.latency.Latencies;
 import io.mq.jms.internal.spi.NamedXid;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
@@ -142,7 +141,7 @@ final class JmsLoad implements AutoCloseable {
             receiveOne(consumer);
             nanos.recordValue(System.nanoTime() - start);
         });
-        return Latencies.percentile(nanos, 99);
+        return nanos.getValueAtPercentile(99) / 1e6;
     }
 
     private void startResponder() throws JMSException {

@@ -2,17 +2,52 @@ package io.mq.bench.load;
 
 import io.mq.bench.option.OutputMixin;
 import io.mq.bench.option.WholeNumber;
+import io.mq.bench.process.CleanupStack;
 import io.mq.bench.server.ServerMixin;
 import io.mq.bench.server.ServerMixin.Target;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Base class of the produce, consume and mixed benchmarks. Subclasses choose which load to run. */
-abstract class LoadCommand implements Callable<Integer> {
+/** The produce, consume and mixed benchmarks, which share their options. */
+public abstract class LoadCommand implements Callable<Integer> {
+
+    @Command(
+            name = "produce",
+            description = "Measure producer throughput and acknowledgement latency, without consumers.",
+            sortOptions = false)
+    public static final class Produce extends LoadCommand {
+        @Override
+        Map<String, Object> run(LoadRun run) throws IOException, InterruptedException {
+            return run.withProducers().run("produce");
+        }
+    }
+
+    @Command(
+            name = "consume",
+            description = "Measure consumer throughput on previously published messages, without producers.",
+            sortOptions = false)
+    public static final class Consume extends LoadCommand {
+        @Override
+        Map<String, Object> run(LoadRun run) throws IOException, InterruptedException {
+            return run.consume();
+        }
+    }
+
+    @Command(
+            name = "mixed",
+            description = "Measure throughput and end-to-end latency with concurrent producers and consumers.",
+            sortOptions = false)
+    public static final class Mixed extends LoadCommand {
+        @Override
+        Map<String, Object> run(LoadRun run) throws IOException, InterruptedException {
+            return run.withConsumers().withProducers().run("mixed");
+        }
+    }
 
     @Mixin
     private ServerMixin server;
@@ -44,7 +79,8 @@ abstract class LoadCommand implements Callable<Integer> {
                         e);
             }
         }
-        try (Target target = server.open()) {
+        try (CleanupStack cleanup = CleanupStack.untilExit()) {
+            Target target = server.open(cleanup);
             Map<String, Object> results = new LinkedHashMap<>(run(new LoadRun(target.endpoint(), load)));
             results.putAll(target.memoryStatistics());
             output.print(results, System.out);

@@ -33,8 +33,7 @@ final class LoadRun {
 
     LoadRun withProducers() {
         for (int i = 0; i < load.producers; i++) {
-            producers.add(new ProducerLoad(
-                    server, topic, load.shape(), (double) load.rate / load.producers, acknowledged, failure));
+            producers.add(new ProducerLoad(server, topic, load, acknowledged, failure));
         }
         return this;
     }
@@ -96,6 +95,16 @@ final class LoadRun {
         consumers.forEach(ConsumerLoad::close);
         requireSuccess();
         return results(workload, hasProducers, hasConsumers);
+    }
+
+    /** Runs producers and consumers, and returns only their latencies. */
+    Map<String, Object> latencies() throws IOException, InterruptedException {
+        Map<String, Object> results = withConsumers().withProducers().run("latency");
+        results.keySet().retainAll(List.of("workload", "bytes"));
+        results.put("rate", (long) load.rate);
+        results.put("ack_ms", acknowledged.millis());
+        results.put("delivery_ms", delivered.millis());
+        return results;
     }
 
     private void pause(int seconds) throws IOException, InterruptedException {

@@ -27,10 +27,6 @@ final class Meter {
         stopNanos = System.nanoTime();
     }
 
-    boolean isRunning() {
-        return isRunning;
-    }
-
     void count(long messages) {
         if (isRunning) {
             count.add(messages);
@@ -52,8 +48,19 @@ final class Meter {
         return count.sum() / ((stopNanos - startNanos) / 1e9);
     }
 
-    double percentileMillis(double percentile) {
+    private double percentileMillis(double percentile) {
         return nanos.getValueAtPercentile(percentile) / 1e6;
+    }
+
+    /** Returns latency percentiles in milliseconds, and the number of latencies. */
+    Map<String, Object> millis() {
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("p50", percentileMillis(50));
+        results.put("p99", percentileMillis(99));
+        results.put("p999", percentileMillis(99.9));
+        results.put("max", nanos.getMaxValue() / 1e6);
+        results.put("count", nanos.getTotalCount());
+        return results;
     }
 
     /** Returns latency percentiles in milliseconds, with the prefix added to each name. */

@@ -2,6 +2,7 @@ package io.mq.bench.load;
 
 import io.mq.bench.pace.FixedRate;
 import io.mq.bench.server.Endpoint;
+import io.mq.client.Message;
 import io.mq.client.MqClient;
 import io.mq.client.MqException;
 import io.mq.client.Producer;
@@ -28,26 +29,20 @@ final class ProducerLoad implements Closeable {
     private final Producer producer;
     private final double perSecond;
     private final byte[] noise;
-    private final LoadShape shape;
+    private final int partitions;
     private final Meter acknowledged;
     private final AtomicReference<Throwable> failure;
     private final Thread thread = new Thread(this::send, "load-producer");
     private volatile boolean isClosing;
 
-    /** @param perSecond the rate in messages per second, or 0 for unlimited */
     ProducerLoad(
-            Endpoint server,
-            String topic,
-            LoadShape shape,
-            double perSecond,
-            Meter acknowledged,
-            AtomicReference<Throwable> failure) {
+            Endpoint server, String topic, LoadMixin load, Meter acknowledged, AtomicReference<Throwable> failure) {
         this.client = server.client();
         this.producer = client.producer(
-                ProducerConfig.builder(topic).compression(shape.codec()).build());
-        this.perSecond = perSecond;
-        this.noise = new byte[shape.bytes()];
-        this.shape = shape;
+                ProducerConfig.builder(topic).compression(load.codec).build());
+        this.perSecond = (double) load.rate / load.producers;
+        this.noise = new byte[load.bytes];
+        this.partitions = load.partitions;
         this.acknowledged = acknowledged;
         this.failure = failure;
         // Make the payload half zeros and half random bytes, so that it is only partly compressible.
@@ -80,7 +75,8 @@ final class ProducerLoad implements Closeable {
     private void send(long due, long number, boolean isTimed) {
         byte[] payload = noise.clone();
         ByteBuffer.wrap(payload).putLong(0, due);
-        producer.send(shape.message(payload, number), (published, refusal) -> {
+        // Round-robin fills the batches of all partitions at once, as many different keys would.
+        producer.send(Message.of(payload).toPartition((int) (number % partitions)), (published, refusal) -> {
             if (refusal != null) {
                 failure.compareAndSet(null, refusal);
                 return;

@@ -2,7 +2,7 @@ package io.mq.bench.micro;
 
 import io.mq.batch.Compression;
 import io.mq.batch.RecordBatch;
-import io.mq.bench.server.Directories;
+import io.mq.bench.process.Directories;
 import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.StateMachine;

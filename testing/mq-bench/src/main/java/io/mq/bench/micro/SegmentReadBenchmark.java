@@ -1,7 +1,7 @@
 package io.mq.bench.micro;
 
 import io.mq.batch.Compression;
-import io.mq.bench.server.Directories;
+import io.mq.bench.process.Directories;
 import io.mq.core.file.NioDisk;
 import io.mq.core.storage.LogState;
 import io.mq.core.storage.LogStorage;

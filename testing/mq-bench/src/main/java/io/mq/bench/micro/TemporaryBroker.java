@@ -14,12 +14,9 @@ final class TemporaryBroker {
 
     /** @param isEncrypted whether encryption at rest is enabled */
     static ScratchBroker open(boolean isEncrypted) throws IOException {
-        return open(
+        return ScratchBroker.open(
+                Files.createTempDirectory("mq-micro"),
                 Map.of("mq.encryption.master-key", isEncrypted ? MASTER_KEY : ""),
                 Runtime.getRuntime().maxMemory());
-    }
-
-    static ScratchBroker open(Map<String, String> settings, long heapBytes) throws IOException {
-        return ScratchBroker.open(Files.createTempDirectory("mq-micro"), settings, heapBytes);
     }
 }

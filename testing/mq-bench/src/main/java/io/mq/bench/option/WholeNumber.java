@@ -26,13 +26,6 @@ public abstract class WholeNumber implements ITypeConverter<Integer> {
         }
     }
 
-    /** Accepts 2 or more, for counts that are compared with a baseline of 1. */
-    public static final class FromTwo extends WholeNumber {
-        public FromTwo() {
-            super(2);
-        }
-    }
-
     /** Accepts 8 or more, for the size of a payload that must hold a timestamp. */
     public static final class FromEight extends WholeNumber {
         public FromEight() {

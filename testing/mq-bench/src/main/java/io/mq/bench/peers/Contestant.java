@@ -1,10 +1,10 @@
 package io.mq.bench.peers;
 
-import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.workload.Sample;
 import io.mq.bench.peers.workload.Workload;
+import io.mq.bench.process.CleanupStack;
 import io.mq.bench.process.CpuTime;
 import io.mq.testkit.process.Programs;
 import java.io.IOException;
@@ -34,8 +34,7 @@ final class Contestant {
     }
 
     static Contestant start(Peer broker, RunPlan plan, List<String> launcher, CleanupStack cleanup) throws IOException {
-        Path directory = cleanup.register(() -> BrokerRunDirectory.create(plan.directory()))
-                .path();
+        Path directory = cleanup.temporaryDirectory(plan.directory());
         RunningBroker running = broker.start(directory, plan.topology(), launcher, cleanup);
         return new Contestant(running, cleanup.register(() -> LoadProcess.launch(broker, running, plan)));
     }

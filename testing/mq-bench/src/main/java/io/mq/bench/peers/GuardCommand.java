@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
         name = "guard",
         description = {
             "Compare this build with another server jar in publishing, consuming, unary calls and latency.",
-            "Both servers get this build's client and JVM options. Takes about five minutes.",
+            "Both servers get this build's client and JVM options.",
+            "Restarts servers and clients after every three rounds. Takes about five minutes.",
             "Exits with status 3 if a warm figure is worse by more than the tolerance in nearly all rounds."
         },
         sortOptions = false)
@@ -37,7 +38,14 @@ public final class GuardCommand implements Callable<Integer> {
     /** Distinct from 1, a failed run, and 2, a bad option. */
     private static final int REGRESSION = 3;
 
-    private static final int WARM_UP_SECONDS = 60;
+    /** The limit after each start, in addition to the server's own warm-up and the cold round. */
+    private static final int WARM_UP_SECONDS = 5;
+
+    /**
+     * Two JVMs of the same build can differ by a quarter for as long as they run. With this many rounds per start, a
+     * verdict needs three starts that agree.
+     */
+    private static final int ROUNDS_PER_START = 3;
 
     @Parameters(arity = "0..1", paramLabel = "JAR", description = "The baseline. Short for --jar JAR.")
     private Path jarParameter;
@@ -96,9 +104,10 @@ public final class GuardCommand implements Callable<Integer> {
                 .toList();
         run.requireClients(workloads, builds);
         RunPlan plan = new RunPlan(
-                run.coldRounds(1),
+                Math.min(rounds, run.coldRounds((rounds + ROUNDS_PER_START - 1) / ROUNDS_PER_START)),
                 run.warmUpMax(WARM_UP_SECONDS),
                 rounds,
+                true,
                 builds,
                 run.topology(),
                 run.fsyncDelay(),
@@ -106,12 +115,7 @@ public final class GuardCommand implements Callable<Integer> {
                 run.budget(1, false),
                 List.of(),
                 run.existingDirectory());
-        SettingsReport.print(plan, comments);
-        Outcome outcome = PeersRun.run(plan, new Progress(comments));
-        System.out.print(
-                isJsonWanted
-                        ? JsonLines.of(outcome, builds, plan.topology(), plan.fsyncDelay())
-                        : ResultTable.of(outcome, builds));
+        Outcome outcome = PeersRun.run(plan, isJsonWanted);
         return judge(outcome.warm(), builds, tolerancePercent / 100.0, comments::println);
     }
 

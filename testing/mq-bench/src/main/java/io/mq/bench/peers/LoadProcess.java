@@ -27,7 +27,6 @@ final class LoadProcess implements Closeable {
     static LoadProcess launch(Peer broker, RunningBroker running, RunPlan plan) throws IOException {
         return new LoadProcess(BenchProcess.launch(
                 "the load on " + broker.name(),
-                List.of(),
                 ManagementFactory.getRuntimeMXBean().getInputArguments(),
                 PeerLoadCommand.class,
                 arguments(broker, running, plan)));

@@ -1,18 +1,23 @@
 package io.mq.bench.peers;
 
 import io.mq.bench.compare.Rounds;
-import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.workload.Disk;
 import io.mq.bench.peers.workload.Sample;
 import io.mq.bench.peers.workload.Workload;
+import io.mq.bench.process.CleanupStack;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 
 /**
@@ -24,6 +29,8 @@ import java.util.function.LongSupplier;
  * <li>In each warm round, the brokers take turns at each workload. The two sides of a ratio are thus measured within
  *     seconds, under nearly the same background load.
  * </ol>
+ *
+ * <p>With {@link RunPlan#isWarmAfterEachStart}, a warm-up and a share of the warm rounds follow every cold round.
  */
 final class PeersRun {
 
@@ -37,6 +44,8 @@ final class PeersRun {
     private final Map<Peer, Contestant> contestants = new LinkedHashMap<>();
     private final Outcome outcome = new Outcome(new Results(), new Results());
 
+    private int starts;
+
     private PeersRun(RunPlan plan, CleanupStack cleanup, Progress progress) throws IOException {
         this.plan = plan;
         this.launcher = plan.fsyncDelay().launcher();
@@ -44,20 +53,30 @@ final class PeersRun {
         this.progress = progress;
     }
 
-    static Outcome run(RunPlan plan, Progress progress) throws IOException, InterruptedException {
+    /** Prints the settings, the progress and the results. With JSON, only the results go to standard output. */
+    static Outcome run(RunPlan plan, boolean isJsonWanted) throws IOException, InterruptedException {
+        PrintStream comments = isJsonWanted ? System.err : System.out;
+        SettingsReport.print(plan, comments);
         if (plan.hasSustainedLoad()) {
             new Disk(plan.directory()).requireSpaceFor(plan.budget().sustained());
         }
         try (CleanupStack cleanup = CleanupStack.untilExit()) {
-            return new PeersRun(plan, cleanup, progress).run();
+            Outcome outcome = new PeersRun(plan, cleanup, new Progress(comments)).run();
+            System.out.print(
+                    isJsonWanted
+                            ? JsonLines.of(outcome, plan.brokers(), plan.topology(), plan.fsyncDelay())
+                            : ResultTable.of(outcome, plan.brokers()));
+            return outcome;
         }
     }
 
     private Outcome run() throws IOException, InterruptedException {
         try {
-            Rounds.rotating(plan.coldRounds(), plan.brokers()).run(this::coldTurn);
-            for (Peer broker : plan.brokers()) {
-                warmUp(broker);
+            if (!plan.isWarmAfterEachStart()) {
+                Rounds.rotating(plan.coldRounds(), plan.brokers()).run(this::coldTurn);
+                for (Peer broker : plan.brokers()) {
+                    warmUp(broker);
+                }
             }
             Rounds.rotating(plan.warmRounds(), plan.brokers()).run(plan.workloads(), this::warmTurn);
             return outcome;
@@ -89,6 +108,42 @@ final class PeersRun {
         }
     }
 
+    /** Replaces all brokers and their clients, and takes them through a cold round and a warm-up. */
+    private void restart() throws IOException, InterruptedException {
+        contestants.clear();
+        cleanup.release();
+        List<Peer> brokers = new ArrayList<>(plan.brokers());
+        Collections.rotate(brokers, starts++);
+        String title = "cold %d of %d".formatted(starts, plan.coldRounds());
+        progress.show(title + ": starting");
+        startTogether(brokers);
+        for (Peer broker : brokers) {
+            for (Workload workload : plan.workloads()) {
+                measure(title + ", " + broker.name(), broker, workload, outcome.cold());
+            }
+            warmUp(broker);
+        }
+    }
+
+    /** Saves time, because a starting server leaves cores idle. */
+    private void startTogether(List<Peer> brokers) throws IOException, InterruptedException {
+        Map<Peer, FutureTask<Contestant>> starting = new LinkedHashMap<>();
+        for (Peer broker : brokers) {
+            starting.put(broker, new FutureTask<>(() -> Contestant.start(broker, plan, launcher, cleanup)));
+            new Thread(starting.get(broker), "start-" + broker.name()).start();
+        }
+        for (Peer broker : brokers) {
+            try {
+                contestants.put(broker, starting.get(broker).get());
+            } catch (ExecutionException e) {
+                throw new IOException(
+                        "%s did not start: %s"
+                                .formatted(broker.name(), e.getCause().getMessage()),
+                        e);
+            }
+        }
+    }
+
     /** Cycles through the workloads, because one workload can invalidate code that was compiled for another. */
     private void warmUp(Peer broker) throws IOException, InterruptedException {
         Contestant contestant = contestants.get(broker);
@@ -109,6 +164,9 @@ final class PeersRun {
     }
 
     private void warmTurn(int round, Workload workload, Peer broker) throws IOException, InterruptedException {
+        if (plan.isWarmAfterEachStart() && (round - 1) * plan.coldRounds() / plan.warmRounds() >= starts) {
+            restart();
+        }
         if (workload == Workload.SUSTAINED_1KIB && broker.equals(plan.brokers().get(0))) {
             progress.show("warm %d of %d, disk".formatted(round, plan.warmRounds()));
             outcome.warm()

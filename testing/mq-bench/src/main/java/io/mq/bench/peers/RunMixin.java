@@ -7,7 +7,7 @@ import io.mq.bench.peers.kafka.KafkaPeer;
 import io.mq.bench.peers.mq.MqKafkaPeer;
 import io.mq.bench.peers.workload.MeasurementBudget;
 import io.mq.bench.peers.workload.Workload;
-import io.mq.bench.server.Directories;
+import io.mq.bench.process.Directories;
 import io.mq.bench.server.FsyncDelay;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,8 +30,8 @@ final class RunMixin {
             names = "--cold-runs",
             paramLabel = "N",
             converter = WholeNumber.FromOne.class,
-            description = "Number of cold rounds, each of which restarts the brokers. Default: as --runs, or 1 for"
-                    + " guard.")
+            description = "Number of cold rounds, each of which restarts the brokers. Default: as --runs, or a"
+                    + " third of that for guard.")
     private Optional<Integer> coldRuns = Optional.empty();
 
     @Option(
@@ -53,7 +53,7 @@ final class RunMixin {
             paramLabel = "SECONDS",
             converter = WholeNumber.FromZero.class,
             description = "Limit on each broker's warm-up, which ends earlier if the JIT has finished."
-                    + " Default: 100 per node, or 60 for guard.")
+                    + " Default: 100 per node, or 5 for each start of guard.")
     private Optional<Integer> warmUpSeconds = Optional.empty();
 
     @Option(

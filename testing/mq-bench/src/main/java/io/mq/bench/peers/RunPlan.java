@@ -15,6 +15,7 @@ import java.util.List;
  * @param coldRounds how many times each broker is started and measured at once, at least 1
  * @param warmUpMax the time after which a broker starts no further warm-up turn
  * @param warmRounds how many times each broker is measured after its warm-up, at least 1
+ * @param isWarmAfterEachStart whether the warm rounds are spread over all starts, instead of following the last one
  * @param brokers the brokers to measure, with mq first
  * @param topology the topology used for every broker
  * @param tuning producer setting overrides for the other brokers, as command-line arguments for the client process
@@ -24,6 +25,7 @@ record RunPlan(
         int coldRounds,
         Duration warmUpMax,
         int warmRounds,
+        boolean isWarmAfterEachStart,
         List<Peer> brokers,
         Topology topology,
         FsyncDelay fsyncDelay,

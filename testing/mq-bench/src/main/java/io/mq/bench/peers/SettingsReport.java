@@ -93,10 +93,11 @@ final class SettingsReport {
 
     private static String rounds(RunPlan plan) {
         MeasurementBudget budget = plan.budget();
-        return "%d cold, up to %d s of warm-up, %d warm; a turn measures %d s, or %d s for latency; consumers repeatedly read %,d messages of 100 B and %,d of 1 KiB"
+        return "%d cold, up to %d s of warm-up after %s, %d warm; a turn measures %d s, or %d s for latency; consumers repeatedly read %,d messages of 100 B and %,d of 1 KiB"
                 .formatted(
                         plan.coldRounds(),
                         plan.warmUpMax().toSeconds(),
+                        plan.isWarmAfterEachStart() ? "each" : "the last",
                         plan.warmRounds(),
                         budget.measured().toSeconds(),
                         budget.measuredForLatency().toSeconds(),

@@ -3,10 +3,8 @@ package io.mq.bench.peers;
 import io.mq.bench.option.WholeNumber;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.Topology;
-import io.mq.bench.peers.chart.PeersChart;
 import io.mq.bench.peers.workload.Workload;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +38,6 @@ abstract class SideBySideCommand implements Callable<Integer> {
     @Mixin
     private Tuning tuning;
 
-    @Option(
-            names = "--chart",
-            paramLabel = "FILE",
-            description = "Also write an SVG chart, with one panel per workload and one bar per broker.")
-    private Path chart;
-
     @Option(names = "--json", description = "Print one line of JSON for each workload and broker.")
     private boolean isJsonWanted;
 
@@ -66,7 +58,6 @@ abstract class SideBySideCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         PrintStream comments = isJsonWanted ? System.err : System.out;
         requireValidTuning();
-        requireWritableChart();
         Path existing = run.existingDirectory();
         Topology topology = run.topology();
         List<Peer> brokers =
@@ -77,6 +68,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
                 run.coldRounds(rounds),
                 run.warmUpMax(isQuick ? 0 : WARM_UP_SECONDS),
                 rounds,
+                false,
                 brokers,
                 topology,
                 run.fsyncDelay(),
@@ -84,13 +76,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
                 run.budget(isQuick ? 1 : 2, isQuick),
                 tuning.arguments(),
                 existing);
-        SettingsReport.print(plan, comments);
-        Outcome outcome = PeersRun.run(plan, new Progress(comments));
-        String lines = JsonLines.of(outcome, brokers, topology, plan.fsyncDelay());
-        System.out.print(isJsonWanted ? lines : ResultTable.of(outcome, brokers));
-        if (chart != null) {
-            Files.writeString(chart, PeersChart.of(lines.lines().toList()));
-        }
+        Outcome unused = PeersRun.run(plan, isJsonWanted);
         return 0;
     }
 
@@ -104,19 +90,6 @@ abstract class SideBySideCommand implements Callable<Integer> {
                             .formatted(e.getMessage()),
                     e);
         }
-    }
-
-    /** Checks the chart's path before the benchmark starts, so that a bad path does not waste a long run. */
-    private void requireWritableChart() {
-        if (chart != null && (Files.isDirectory(chart) || !Files.isDirectory(parent(chart)))) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--chart %s cannot be written; specify a file in an existing directory".formatted(chart));
-        }
-    }
-
-    private static Path parent(Path file) {
-        return file.toAbsolutePath().getParent();
     }
 
     private List<Peer> availableBrokers(boolean needsQueues, PrintStream comments) {

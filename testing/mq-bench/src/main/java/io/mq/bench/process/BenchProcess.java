@@ -35,13 +35,11 @@ public final class BenchProcess implements Closeable {
      * Starts a JVM with the current class path and the given main class.
      *
      * @param what a name for error messages, such as {@code the load on kafka}
-     * @param launcher a possibly empty command prefix, such as {@link LowestPriority#launcher}
      * @param jvm the JVM options
      */
-    public static BenchProcess launch(
-            String what, List<String> launcher, List<String> jvm, Class<?> main, List<String> arguments)
+    public static BenchProcess launch(String what, List<String> jvm, Class<?> main, List<String> arguments)
             throws IOException {
-        List<String> command = new ArrayList<>(launcher);
+        List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(jvm);
         command.add("-cp");

@@ -1,2 +1,2 @@
-/** Runs load generators in child processes, so that they have their own JIT state, heap and CPU priority. */
+/** Starts child JVMs, measures processes, and cleans up processes and directories. */
 package io.mq.bench.process;

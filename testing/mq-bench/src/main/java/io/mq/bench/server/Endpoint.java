@@ -1,7 +1,6 @@
 package io.mq.bench.server;
 
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.mq.client.MqClient;
 import io.mq.testkit.process.Login;
 
@@ -17,12 +16,10 @@ public record Endpoint(String address, Login login) {
 
     /** Creates a channel. Its callbacks run on the Netty event loop thread, so they must be short. */
     public ManagedChannel connect() {
-        return channel().build();
-    }
-
-    /** Returns a channel builder, for callers that need additional settings. */
-    public NettyChannelBuilder channel() {
-        return login.channel(address).directExecutor().maxInboundMessageSize(MESSAGE_BYTES_MAX);
+        return login.channel(address)
+                .directExecutor()
+                .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                .build();
     }
 
     /** Creates an mq client with default settings. */

@@ -1,12 +1,9 @@
 package io.mq.bench.server;
 
 import io.mq.batch.DurationParser;
-import io.mq.bench.peers.broker.CleanupStack;
+import io.mq.bench.process.CleanupStack;
 import io.mq.testkit.cluster.FaultShim;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +40,7 @@ public final class FsyncDelay {
         if (!isSet()) {
             return List.of();
         }
-        Path directory = Files.createTempDirectory("mq-bench-fsync");
-        CleanupStack.untilExit().<Closeable>register(() -> () -> Directories.delete(directory));
-        FaultShim shim = FaultShim.build(directory);
+        FaultShim shim = FaultShim.build(CleanupStack.untilExit().temporaryDirectory());
         shim.delayFsync(delay);
         return shim.sharedCommandPrefix();
     }

@@ -3,13 +3,11 @@ package io.mq.bench.server;
 import io.mq.testkit.process.Login;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The TLS and authentication options for connecting to an already running server. */
-public final class LoginOptions {
+final class LoginOptions {
 
     private static final String CA = "--ca";
     private static final String USER = "--user";
@@ -32,7 +30,7 @@ public final class LoginOptions {
     private Path tokenFile;
 
     /** @throws IOException if the combination of options is invalid */
-    public Login login() throws IOException {
+    Login login() throws IOException {
         if ((user == null) != (passwordFile == null) || (user != null && tokenFile != null)) {
             throw new IOException("specify either %s and %s, or %s".formatted(USER, PASSWORD_FILE, TOKEN_FILE));
         }
@@ -41,16 +39,5 @@ public final class LoginOptions {
             throw new IOException("%s is missing: passwords and tokens are sent only over TLS".formatted(CA));
         }
         return new Login(Optional.ofNullable(authorities), Optional.ofNullable(user), Optional.ofNullable(secret));
-    }
-
-    /** Converts login settings back to command-line arguments for a child process. */
-    public static List<String> arguments(Login login) {
-        List<String> arguments = new ArrayList<>();
-        login.authorities().ifPresent(file -> arguments.addAll(List.of(CA, file.toString())));
-        login.user().ifPresent(name -> arguments.addAll(List.of(USER, name)));
-        login.secret()
-                .ifPresent(file -> arguments.addAll(
-                        List.of(login.user().isPresent() ? PASSWORD_FILE : TOKEN_FILE, file.toString())));
-        return arguments;
     }
 }

@@ -1,16 +1,15 @@
 package io.mq.bench.server;
 
+import io.mq.bench.process.CleanupStack;
 import io.mq.testkit.process.Login;
 import io.mq.testkit.process.SecuredDirectory;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -36,26 +35,34 @@ public final class ServerMixin {
     private FsyncDelay fsyncDelay;
 
     /**
-     * The server under test. Closing it stops the server only if the benchmark started it.
+     * The server under test.
      *
-     * @param memory the server's memory probe, present only if the benchmark started the server
+     * @param started the server's process, if the benchmark started it
      */
-    public record Target(Endpoint endpoint, Optional<ServerMemory> memory, Closeable owned) implements Closeable {
+    public record Target(Endpoint endpoint, Optional<ServerProcess> started) {
 
-        /**
-         * Returns the server's memory statistics by name, or an empty map if the benchmark did not start the server.
-         */
+        /** Returns the peak resident memory and the heap use with garbage, as far as they are known. */
         public Map<String, Object> memoryStatistics() {
-            return memory.map(ServerMemory::statistics).orElse(Map.of());
+            Map<String, Object> results = new LinkedHashMap<>();
+            started.ifPresent(server -> {
+                ResidentMemory.of(server.pid()).peakBytes().ifPresent(bytes -> results.put("rss_peak_bytes", bytes));
+                heapUsedBytes(server).ifPresent(bytes -> results.put("heap_used_bytes", (long) bytes));
+            });
+            return results;
         }
 
-        @Override
-        public void close() throws IOException {
-            owned.close();
+        private OptionalDouble heapUsedBytes(ServerProcess server) {
+            try {
+                return MetricsPage.read(server.httpUrl(), endpoint.login())
+                        .sum("jvm_memory_used_bytes", "area=\"heap\"");
+            } catch (IOException e) {
+                // Omit this value instead of failing the whole benchmark.
+                return OptionalDouble.empty();
+            }
         }
     }
 
-    public Target open() throws IOException {
+    public Target open(CleanupStack cleanup) throws IOException {
         Login given = login.login();
         if (address == null) {
             if (!given.equals(Login.NONE)) {
@@ -65,7 +72,7 @@ public final class ServerMixin {
             if (fsyncDelay.isSet()) {
                 System.err.println("The server runs with " + fsyncDelay.description() + ".");
             }
-            return start(Optional.empty(), isSecured, Map.of(), fsyncDelay.launcher());
+            return start(cleanup);
         }
         if (fsyncDelay.isSet()) {
             throw new IOException("--fsync-delay applies only to a server that the benchmark starts; omit --server");
@@ -75,30 +82,13 @@ public final class ServerMixin {
                     + " --ca instead");
         }
         ServerAddress.requireListening(address);
-        return new Target(new Endpoint(address, given), Optional.empty(), () -> {});
+        return new Target(new Endpoint(address, given), Optional.empty());
     }
 
-    /** Starts a server in a temporary directory, which is deleted when the returned target is closed. */
-    public static Target start(boolean isSecured, Map<String, String> settings) throws IOException {
-        return start(Optional.empty(), isSecured, settings, List.of());
-    }
-
-    /**
-     * @param jar the server of another build, or empty for this build's
-     * @param launcher a possibly empty command prefix
-     */
-    public static Target start(
-            Optional<Path> jar, boolean isSecured, Map<String, String> settings, List<String> launcher)
-            throws IOException {
-        Path directory = Files.createTempDirectory("mq-bench");
-        ServerOptions shipped = ServerOptions.in(directory).asShipped().with(settings);
-        ServerOptions options = jar.map(shipped::withJar).orElse(shipped);
-        Login login = isSecured ? SecuredDirectory.secure(options) : Login.NONE;
-        ServerProcess server = ServerProcess.start(options.launchedBy(launcher));
-        return new Target(
-                new Endpoint(server.grpcAddress(), login), Optional.of(ServerMemory.of(server, login)), () -> {
-                    server.close();
-                    Directories.delete(directory);
-                });
+    private Target start(CleanupStack cleanup) throws IOException {
+        ServerOptions options = Servers.shipped(cleanup.temporaryDirectory(), Optional.empty());
+        Login created = isSecured ? SecuredDirectory.secure(options) : Login.NONE;
+        ServerProcess server = Servers.start(options.launchedBy(fsyncDelay.launcher()), cleanup);
+        return new Target(new Endpoint(server.grpcAddress(), created), Optional.of(server));
     }
 }

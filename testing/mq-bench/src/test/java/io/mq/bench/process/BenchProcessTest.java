@@ -31,11 +31,7 @@ class BenchProcessTest {
 
     private static BenchProcess launch() throws IOException {
         return BenchProcess.launch(
-                "the parrot",
-                LowestPriority.launcher(),
-                List.of("-Xmx32m", "-XX:+UseSerialGC"),
-                Parrot.class,
-                List.of("hello"));
+                "the parrot", List.of("-Xmx32m", "-XX:+UseSerialGC"), Parrot.class, List.of("hello"));
     }
 
     @Test
@@ -53,7 +49,7 @@ class BenchProcessTest {
 
     @Test
     void failureIncludesChildErrorOutput() throws IOException {
-        try (BenchProcess failing = BenchProcess.launch("the parrot", List.of(), List.of(), Parrot.class, List.of())) {
+        try (BenchProcess failing = BenchProcess.launch("the parrot", List.of(), Parrot.class, List.of())) {
             assertThat(failing.nextLine()).isEmpty();
             assertThatThrownBy(failing::awaitSuccess)
                     .isInstanceOf(IOException.class)

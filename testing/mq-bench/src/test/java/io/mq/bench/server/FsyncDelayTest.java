@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mq.bench.process.CleanupStack;
 import io.mq.testkit.cluster.FaultShim;
 import io.mq.testkit.process.Programs;
 import java.io.IOException;
@@ -52,6 +53,7 @@ class FsyncDelayTest {
     void runningServerCannotBeDelayed() {
         ServerMixin server = CommandLine.populateCommand(new ServerMixin(), "--server=unused", "--fsync-delay=2ms");
 
-        assertThatThrownBy(server::open).hasMessageContaining("--fsync-delay applies only to a server that");
+        assertThatThrownBy(() -> server.open(new CleanupStack()))
+                .hasMessageContaining("--fsync-delay applies only to a server that");
     }
 }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.mq.testkit.process.Jcmd;
 import java.io.IOException;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -15,21 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 class JcmdTest {
 
     private final Jcmd jcmd = Jcmd.find().orElseThrow();
-
-    @Test
-    void collectGarbageReturnsAfterTheGcHasRun() throws IOException {
-        long before = gcCount();
-
-        jcmd.collectGarbage(ProcessHandle.current().pid());
-
-        assertThat(gcCount()).isGreaterThan(before);
-    }
-
-    private static long gcCount() {
-        return ManagementFactory.getGarbageCollectorMXBeans().stream()
-                .mapToLong(GarbageCollectorMXBean::getCollectionCount)
-                .sum();
-    }
 
     @Test
     void heapDumpPathMayContainSpaces(@TempDir Path directory) throws IOException {
@@ -43,7 +26,7 @@ class JcmdTest {
     @Test
     void failsForNonexistentProcess() {
         assertThatIOException()
-                .isThrownBy(() -> jcmd.collectGarbage(Integer.MAX_VALUE))
-                .withMessageContaining("GC.run' exited with status 1");
+                .isThrownBy(() -> jcmd.startLocalAgent(Integer.MAX_VALUE))
+                .withMessageContaining("start_local' exited with status 1");
     }
 }

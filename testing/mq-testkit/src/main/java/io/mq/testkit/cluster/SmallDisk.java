@@ -48,13 +48,8 @@ public final class SmallDisk implements Closeable {
 
     /** Creates an image and mounts it at an empty directory, which is created if necessary. */
     static SmallDisk mount(Path image, Path at) throws IOException {
-        return mount(image, at, BYTES);
-    }
-
-    /** Like {@link #mount(Path, Path)}, with an image of the given size. */
-    public static SmallDisk mount(Path image, Path at, long bytes) throws IOException {
         Files.createDirectories(at);
-        Programs.run("truncate -s %d %s".formatted(bytes, image));
+        Programs.run("truncate -s %d %s".formatted(BYTES, image));
         Programs.run("mkfs.ext4 -q -m 0 %s".formatted(image));
         Programs.run("mount -o loop %s %s".formatted(image, at));
         Files.deleteIfExists(at.resolve("lost+found"));

@@ -23,16 +23,6 @@ public record Jcmd(Path executable) {
         return find().orElseThrow(() -> new IOException("jcmd was not found; run this with a JDK"));
     }
 
-    /** Runs a full GC in the given JVM and waits for it to finish. */
-    public void collectGarbage(long pid) throws IOException {
-        run(pid, "GC.run");
-    }
-
-    /** Returns the summary of Native Memory Tracking, in KiB. The JVM must have been started with it. */
-    public String nativeMemory(long pid) throws IOException {
-        return run(pid, "VM.native_memory summary");
-    }
-
     /** Starts the JMX agent that accepts only local clients, and returns its URL. */
     public String startLocalAgent(long pid) throws IOException {
         run(pid, "ManagementAgent.start_local");

@@ -1,5 +1,6 @@
 package io.mq.bench.peers.broker;
 
+import io.mq.bench.process.CleanupStack;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

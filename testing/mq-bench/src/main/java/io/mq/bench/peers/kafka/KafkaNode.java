@@ -1,7 +1,7 @@
 package io.mq.bench.peers.kafka;
 
 import io.mq.bench.peers.broker.BrokerProcess;
-import io.mq.bench.peers.broker.CleanupStack;
+import io.mq.bench.process.CleanupStack;
 import io.mq.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.mq.bench.peers.kafka;
 
 import io.mq.bench.peers.broker.BrokerClient;
-import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
+import io.mq.bench.process.CleanupStack;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

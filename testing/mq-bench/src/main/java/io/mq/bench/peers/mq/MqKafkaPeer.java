@@ -1,10 +1,11 @@
 package io.mq.bench.peers.mq;
 
 import io.mq.bench.peers.broker.BrokerClient;
-import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
+import io.mq.bench.process.CleanupStack;
+import io.mq.bench.server.Servers;
 import io.mq.testkit.cluster.Cluster.Feature;
 import io.mq.testkit.cluster.Node;
 import io.mq.testkit.process.ServerOptions;
@@ -69,7 +70,8 @@ public final class MqKafkaPeer implements Peer {
         ServerOptions options = mq.options(
                 directory,
                 Stream.concat(launcher.stream(), Stream.of("env", setting)).toList());
-        return MqCluster.start(options, topology, Set.of(Feature.KAFKA), Node::kafkaAddress, cleanup);
+        return RunningBroker.of(
+                Servers.startNodes(options, topology.nodes(), Set.of(Feature.KAFKA), cleanup), Node::kafkaAddress);
     }
 
     @Override

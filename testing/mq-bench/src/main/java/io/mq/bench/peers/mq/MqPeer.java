@@ -1,12 +1,13 @@
 package io.mq.bench.peers.mq;
 
 import io.mq.bench.peers.broker.BrokerClient;
-import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.Peer;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.QueueClient;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
+import io.mq.bench.process.CleanupStack;
+import io.mq.bench.server.Servers;
 import io.mq.testkit.cluster.Node;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
@@ -99,20 +100,16 @@ public final class MqPeer implements Peer {
     public RunningBroker start(Path directory, Topology topology, List<String> launcher, CleanupStack cleanup)
             throws IOException {
         ServerOptions options = options(directory, launcher);
-        return topology.isCluster()
-                ? MqCluster.start(options, topology, Set.of(), Node::grpcAddress, cleanup)
-                : startAlone(options, cleanup);
+        if (topology.isCluster()) {
+            return RunningBroker.of(
+                    Servers.startNodes(options, topology.nodes(), Set.of(), cleanup), Node::grpcAddress);
+        }
+        ServerProcess server = Servers.start(options, cleanup);
+        return new RunningBroker(List.of(server.grpcAddress()), List.of(server.pid()));
     }
 
     ServerOptions options(Path directory, List<String> launcher) {
-        ServerOptions shipped = ServerOptions.in(directory).asShipped().launchedBy(launcher);
-        return baselineJar.map(shipped::withJar).orElse(shipped);
-    }
-
-    private static RunningBroker startAlone(ServerOptions options, CleanupStack cleanup) throws IOException {
-        ServerProcess server = cleanup.register(() -> ServerProcess.launch(options));
-        server.awaitReady();
-        return new RunningBroker(List.of(server.grpcAddress()), List.of(server.pid()));
+        return Servers.shipped(directory, baselineJar).launchedBy(launcher);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mq.bench.peers.mq;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
+import io.grpc.stub.StreamObserver;
 import io.mq.bench.peers.broker.Acknowledgements;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
@@ -9,9 +10,10 @@ import io.mq.bench.peers.broker.Window;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.mq.proto.MessageQueueServiceGrpc.MessageQueueServiceStub;
 import io.mq.proto.PublishRequest;
+import io.mq.proto.PublishResponse;
 
 /** Publishes each message with a separate unary call. */
-final class UnaryPublisher implements Publisher {
+final class UnaryPublisher implements Publisher, StreamObserver<PublishResponse> {
 
     private final String topic;
     private final ManagedChannel channel;
@@ -33,8 +35,21 @@ final class UnaryPublisher implements Publisher {
                         .setTopic(topic)
                         .setPayload(UnsafeByteOperations.unsafeWrap(payload))
                         .build(),
-                new WindowReleasingObserver<>(window));
+                this);
     }
+
+    @Override
+    public void onNext(PublishResponse response) {
+        window.leave(null);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        window.leave(failure);
+    }
+
+    @Override
+    public void onCompleted() {}
 
     @Override
     public void close() {

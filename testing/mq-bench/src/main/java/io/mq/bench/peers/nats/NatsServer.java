@@ -1,9 +1,9 @@
 package io.mq.bench.peers.nats;
 
 import io.mq.bench.peers.broker.BrokerProcess;
-import io.mq.bench.peers.broker.CleanupStack;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
+import io.mq.bench.process.CleanupStack;
 import io.mq.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;

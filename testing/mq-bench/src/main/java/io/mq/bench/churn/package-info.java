@@ -1,2 +1,0 @@
-/** Measures a node's memory while clients connect and disconnect. */
-package io.mq.bench.churn;

@@ -1,2 +1,0 @@
-/** Noisy-neighbour benchmarks, which measure how misbehaving clients affect other clients. */
-package io.mq.bench.neighbours;

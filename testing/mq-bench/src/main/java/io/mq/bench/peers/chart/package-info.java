@@ -1,2 +1,0 @@
-/** Renders benchmark results as SVG charts. */
-package io.mq.bench.peers.chart;

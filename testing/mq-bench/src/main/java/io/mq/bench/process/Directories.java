@@ -1,0 +1,49 @@
+package io.mq.bench.process;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Creates and deletes the working directories of a benchmark. */
+public final class Directories {
+
+    private Directories() {}
+
+    /**
+     * Creates a directory and its parents if necessary, and checks that it is writable.
+     *
+     * @return the absolute path, because child processes have different working directories
+     * @throws IOException if the directory cannot be created or is not writable
+     */
+    public static Path create(Path directory) throws IOException {
+        // Check first, because before Java 20 createDirectories fails on a symlink to a directory (JDK-8294193).
+        if (!Files.isDirectory(directory)) {
+            try {
+                Files.createDirectories(directory);
+            } catch (FileAlreadyExistsException e) {
+                throw new IOException("%s is a file".formatted(e.getFile()), e);
+            } catch (AccessDeniedException e) {
+                throw new IOException("no permission to create %s".formatted(e.getFile()), e);
+            }
+        }
+        if (!Files.isWritable(directory)) {
+            throw new IOException("no permission to write to %s".formatted(directory));
+        }
+        return directory.toAbsolutePath();
+    }
+
+    public static void delete(Path root) throws IOException {
+        List<Path> deepestFirst;
+        try (Stream<Path> paths = Files.walk(root)) {
+            deepestFirst = paths.sorted(Comparator.reverseOrder()).toList();
+        }
+        for (Path path : deepestFirst) {
+            Files.deleteIfExists(path);
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/** Measures the overhead of many partitions and of many idle subscriptions. */
-package io.mq.bench.scale;

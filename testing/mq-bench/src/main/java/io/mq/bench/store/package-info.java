@@ -1,2 +1,0 @@
-/** Benchmarks of snapshots, restores and tiered storage. */
-package io.mq.bench.store;

@@ -1,0 +1,43 @@
+package io.mq.bench.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class FeaturesIT {
+
+    @Test
+    void everyScenarioVerifiesThroughEachOfItsApis() {
+        List<String> arguments = new ArrayList<>(List.of("--percent=1", "--rounds=1", "--warm-up-rounds=0", "--json"));
+        // With these settings for all scenarios, one server is enough.
+        Scenarios.storageSettings(1).forEach((key, value) -> arguments.add("--set=" + key + "=" + value));
+        StringWriter out = new StringWriter();
+        StringWriter errors = new StringWriter();
+
+        int status = new CommandLine(new FeaturesCommand())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(errors))
+                .execute(arguments.toArray(String[]::new));
+
+        assertThat(errors.toString()).isEmpty();
+        assertThat(status).isZero();
+        List<JsonObject> rows = out.toString()
+                .lines()
+                .map(line -> JsonParser.parseString(line).getAsJsonObject())
+                .toList();
+        assertThat(rows)
+                .allMatch(row -> row.getAsJsonObject("wall_us").get("tenfold").getAsDouble() > 0)
+                .map(row ->
+                        row.get("scenario").getAsString() + " " + row.get("api").getAsString())
+                .containsExactlyInAnyOrderElementsOf(Scenarios.ALL.stream()
+                        .flatMap(scenario -> scenario.apis().stream().map(api -> scenario.name() + " " + api))
+                        .toList());
+    }
+}
