@@ -146,14 +146,6 @@ public record Record(
         return new Record(key, payload, headers, OptionalLong.of(millis), isTombstone);
     }
 
-    /**
-     * Returns whether the record has something that releases before 0.5 drop when they copy it: a create time, a null
-     * payload, or a header that is not text.
-     */
-    public boolean hasExtendedFields() {
-        return isTombstone || createTimeMillis.isPresent() || !hasOnlyTextHeaders();
-    }
-
     /** Returns whether a map from names to text would lose a header, because one is repeated or is not text. */
     public boolean needsHeaderList() {
         if (!hasOnlyTextHeaders()) {

@@ -363,11 +363,6 @@ public final class RecordBatch {
         return this;
     }
 
-    /** Withdraws the declared create times and priorities, so that the header is the one that release 0.4 would store. */
-    public void omitBounds() {
-        put(new BatchBounds(0, false, declaresNoTtl(), Priority.DEFAULT));
-    }
-
     private void put(BatchBounds bound) {
         bytes.putInt(LEADER_EPOCH_AT, bound.encode());
     }

@@ -289,11 +289,6 @@ public final class RecordCodec {
         return new RecordReader().read(source).createTimeMillis();
     }
 
-    /** Like {@link #key}, but returns {@link Record#hasExtendedFields}. */
-    public static boolean hasExtendedFields(ByteBuffer source) {
-        return decodeWithEncodedHeaders(source.slice(), false).hasExtendedFields();
-    }
-
     /**
      * Checks that any protobuf parser can read the record: it must be well-formed, and its text must be valid UTF-8.
      *

@@ -109,7 +109,6 @@ class RecordCodecTest {
             assertThat(lazy.sizeInBytes()).isEqualTo(record.sizeInBytes());
             assertThat(lazy.lastHeaderValue("h1")).isEqualTo(record.lastHeaderValue("h1"));
             assertThat(lazy.needsHeaderList()).isEqualTo(record.needsHeaderList());
-            assertThat(lazy.hasExtendedFields()).isEqualTo(record.hasExtendedFields());
             assertThat(RecordCodec.key(bytes)).isEqualTo(record.key());
             assertThat(new RecordReader().read(bytes).isTombstone()).isEqualTo(record.isTombstone());
             assertThat(RecordCodec.createTimeMillis(bytes))

@@ -4,7 +4,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.mq.core.broker.Broker;
 import io.mq.core.cluster.Leadership;
 import io.mq.core.cluster.NodeAddresses;
-import io.mq.core.command.FeatureLevels;
 import io.mq.grpc.transport.EventLoops;
 import io.mq.grpc.wire.Times;
 import io.mq.proto.Leader;
@@ -83,7 +82,7 @@ public final class LeaderWatches {
                 .setNodeId(first.getNodeId())
                 .setGrpcAddress(first.getGrpcAddress())
                 .addAllUnavailableShards(broker.availability().avoided())
-                .setIndependentShards(shards.size() > 1 && broker.status().featureLevel() >= FeatureLevels.RELEASE_0_6)
+                .setIndependentShards(shards.size() > 1)
                 .setSpreadsReaders(broker.distributesCoordinators());
         shards.stream().skip(1).map(this::leader).forEach(message::addOthers);
         if (isClustered()) {

@@ -95,9 +95,9 @@ record GroupRequests(Broker broker, Coordinators coordinators) {
 
     static ApiError errorOf(Throwable failure) {
         ApiError error = KafkaErrors.ofGroup(failure);
-        boolean isElsewhere = Failures.hasReason(failure, Reason.COMMIT_FENCED)
-                || Failures.hasReason(failure, Reason.UPGRADE_UNFINISHED);
-        return isElsewhere ? new ApiError(Errors.NOT_COORDINATOR, error.message()) : error;
+        return Failures.hasReason(failure, Reason.COMMIT_FENCED)
+                ? new ApiError(Errors.NOT_COORDINATOR, error.message())
+                : error;
     }
 
     static short codeOf(Throwable failure) {

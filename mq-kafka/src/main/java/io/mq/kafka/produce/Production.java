@@ -273,7 +273,7 @@ final class Production {
                     session.limits().messageBytesMax(),
                     bytesMax,
                     broker.clock().latest().millis(),
-                    storesVerbatim && partition.acceptsVerbatim());
+                    storesVerbatim);
         }
 
         private void requireAcceptable() {
@@ -332,7 +332,7 @@ final class Production {
                 cause = refused.error();
             } else if (Failures.hasReason(cause, Reason.INVALID_FIELD)) {
                 cause = new InvalidRecordException(cause.getMessage());
-            } else if (Failures.hasReason(cause, Reason.UPGRADE_UNFINISHED) || KafkaErrors.isTemporaryLimit(cause)) {
+            } else if (KafkaErrors.isTemporaryLimit(cause)) {
                 // The condition passes, so the client must retry.
                 cause = new NotEnoughReplicasException(cause.getMessage());
             }

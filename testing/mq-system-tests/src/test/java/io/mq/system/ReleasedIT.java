@@ -5,7 +5,6 @@ import static io.mq.system.ReleaseCompatibility.NEWEST;
 import static io.mq.system.ReleaseCompatibility.RELEASES;
 import static io.mq.system.ReleaseCompatibility.assertKept;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.cli.TestShell;
 import io.mq.proto.Message;
@@ -39,8 +38,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ReleasedIT {
 
-    private static final Map<String, Integer> FEATURE_LEVELS = Map.of("0.4.0", 8, "0.5.0", 9, "0.6.0", 10);
-
     /** The only metric that a node in this JVM lacks. */
     private static final String LAUNCHER_METRIC = "jvm_memory_pool_allocated_bytes_total";
 
@@ -57,12 +54,12 @@ class ReleasedIT {
 
     private static void assertWorkContinues(String release, Addresses node) throws Exception {
         if (release.equals("0.2.0")) {
-            assertQueuesWorkOnceTheUpgradeIsFinished(node);
+            assertQueuesWorkOnOldTopics(node);
             return;
         }
         assertStoredQueueResumes(node);
         if (!release.equals("0.3.0")) {
-            StoreAndMessagingChecks.assertUsableAcrossTheUpgrade(node, FEATURE_LEVELS.get(release));
+            StoreAndMessagingChecks.assertUsableAcrossTheUpgrade(node, release.equals(NEWEST));
         }
     }
 
@@ -79,15 +76,10 @@ class ReleasedIT {
         }
     }
 
-    private static void assertQueuesWorkOnceTheUpgradeIsFinished(Addresses node) {
-        try (TestClient client = new TestClient(node.grpc());
-                RestClient rest = new RestClient(node.url())) {
+    private static void assertQueuesWorkOnOldTopics(Addresses node) {
+        try (TestClient client = new TestClient(node.grpc())) {
             TestQueue queue = new TestQueue(() -> client, "orders", "workers");
-            assertThatThrownBy(queue::receive)
-                    .hasMessageStartingWith("FAILED_PRECONDITION")
-                    .hasMessageContaining("upgrade");
             List<Message> oldDeadLetters = queue.deadLetters(0);
-            soon().until(() -> rest.json("POST", "/api/v1/cluster/upgrade", "").statusCode(), status -> status == 200);
 
             TopicDescription topic = queue.describeTopic();
             List<Message> rejected = new ArrayList<>();

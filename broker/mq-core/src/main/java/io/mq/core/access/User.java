@@ -32,10 +32,6 @@ public record User(
         this(name, passwordHash, Optional.empty(), roles, origin);
     }
 
-    public User withoutScram() {
-        return new User(name, passwordHash, roles, origin);
-    }
-
     public User withRoles(Set<String> newRoles) {
         return new User(name, passwordHash, scram, newRoles, origin);
     }

@@ -14,10 +14,8 @@ import java.util.regex.Pattern;
  * @param lastNumber the number of the last committed snapshot, or 0
  * @param lastEpoch the epoch in which that snapshot was committed
  * @param snapshots the history's snapshots that are in the store, newest first
- * @param isUpgraded whether all nodes put the epoch into the names of their uploads, which mq 0.4.0 does not
  */
-public record StoreEpoch(
-        History history, long epoch, long lastNumber, long lastEpoch, List<SnapshotId> snapshots, boolean isUpgraded) {
+public record StoreEpoch(History history, long epoch, long lastNumber, long lastEpoch, List<SnapshotId> snapshots) {
 
     /** Captures the stem, the epoch, the snapshot number and the checksum in the name of an image or a part. */
     private static final Pattern UPLOADED =
@@ -53,6 +51,6 @@ public record StoreEpoch(
         Matcher parts = UPLOADED.matcher(name);
         return parts.matches()
                 && Long.parseLong(parts.group(3)) == next().number()
-                && (parts.group(2) == null ? isUpgraded : Long.parseLong(parts.group(2)) < epoch);
+                && (parts.group(2) == null || Long.parseLong(parts.group(2)) < epoch);
     }
 }

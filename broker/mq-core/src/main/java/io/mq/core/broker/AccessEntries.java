@@ -37,29 +37,6 @@ public final class AccessEntries {
         return catalog.state().access().policy();
     }
 
-    /**
-     * Returns whether the cluster can store {@code FilterScope} entries, which limit a group's filter to certain
-     * topics. Version 0.3.0 cannot read these entries, so the result is false until the upgrade to 0.4.0 has finished.
-     */
-    public boolean supportsFilterScopes() {
-        return catalog.hasLevel(FeatureLevels.RELEASE_0_4);
-    }
-
-    /** Returns whether every node applies the provider roles of a token. Version 0.4.0 would ignore them. */
-    public boolean supportsProviderRoles() {
-        return catalog.hasLevel(FeatureLevels.RELEASE_0_5);
-    }
-
-    /** Returns whether every node stores that a token is a session. Version 0.5.0 would drop that field. */
-    public boolean supportsSessionTokens() {
-        return catalog.hasLevel(FeatureLevels.RELEASE_0_6);
-    }
-
-    /** Returns whether every node keeps SCRAM verifiers and secrets. Version 0.5.0 knows neither. */
-    public boolean supportsScram() {
-        return catalog.hasLevel(FeatureLevels.RELEASE_0_6);
-    }
-
     /** Returns whether every node stores who created a token. Version 0.6.0 would drop that field. */
     public boolean supportsTokenCreators() {
         return catalog.hasLevel(FeatureLevels.RELEASE_0_7);

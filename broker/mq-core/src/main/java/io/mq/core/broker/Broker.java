@@ -283,10 +283,7 @@ public final class Broker implements Closeable {
         return names.stream().allMatch(name -> shards.state().topic(name).isPresent());
     }
 
-    /**
-     * Returns true if the work of coordinating consumer groups is spread over the leaders of all shards. Returns false
-     * if the leader of the catalog shard coordinates every group.
-     */
+    /** Returns whether groups have different coordinators, which is the case with several shards. */
     public boolean distributesCoordinators() {
         return shards.distributesCoordinators();
     }

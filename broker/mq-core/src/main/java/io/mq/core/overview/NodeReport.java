@@ -57,8 +57,7 @@ public record NodeReport(
     }
 
     public static NodeReport decode(byte[] bytes) {
-        ByteBuffer source = ByteBuffer.wrap(bytes);
-        Unpacker in = new Unpacker(source);
+        Unpacker in = new Unpacker(ByteBuffer.wrap(bytes));
         Map<Integer, Traffic> traffic = new HashMap<>();
         for (int rest = in.nextInt(); rest > 0; rest--) {
             traffic.put(in.nextInt(), new Traffic((double) in.nextLong(), (double) in.nextLong()));
@@ -72,17 +71,15 @@ public record NodeReport(
                             in.nextList(in::nextText),
                             List.of()));
         }
-        // The report of a 0.3.0 node ends here.
-        for (int rest = source.hasRemaining() ? in.nextInt() : 0; rest > 0; rest--) {
+        for (int rest = in.nextInt(); rest > 0; rest--) {
             String name = in.nextText();
             List<Stall> stalls = in.nextList(() -> Stall.unpack(in)).stream()
                     .flatMap(Optional::stream)
                     .toList();
             groups.computeIfPresent(name, (key, group) -> new Presence(group.members, group.problems, stalls));
         }
-        // The report of a 0.4.0 node ends here.
         Map<PartitionId, Long> cleanPoints = new HashMap<>();
-        for (int rest = source.hasRemaining() ? in.nextInt() : 0; rest > 0; rest--) {
+        for (int rest = in.nextInt(); rest > 0; rest--) {
             cleanPoints.put(in.nextPartition(), in.nextLong());
         }
         return new NodeReport(traffic, groups, cleanPoints);

@@ -1,6 +1,5 @@
 package io.mq.core.queue;
 
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.delivery.DeliveryConfig;
@@ -127,7 +126,7 @@ public final class Queues {
         int wanted = messagesMax == 0 ? 1 : Bounds.require("messages_max", messagesMax, 1, QueueContext.MESSAGES_MAX);
         Duration validWait = Bounds.require("wait", wait, Duration.ZERO, WAIT_MAX, "0 to 30s");
         CompletableFuture<LeasedBatch> answer = new CompletableFuture<>();
-        Supplier<CompletableFuture<Topic>> ready = () -> begin(request)
+        Supplier<CompletableFuture<Topic>> ready = () -> beginGroup(request)
                 .thenCompose(topic -> context.host().nearlyCaughtUp(topic).thenApply(upToDate -> topic));
         var unused = context.memory()
                 .withSelector(request.selection().selector(), ready)
@@ -151,18 +150,12 @@ public final class Queues {
             throw refusal.get();
         }
         CompletableFuture<Topic> ready =
-                context.memory().withSelector(request.selection().selector(), () -> begin(request));
+                context.memory().withSelector(request.selection().selector(), () -> beginGroup(request));
         return ready.thenApply(topic -> {
             Membership member = new Membership(context, request, prefetch, worker);
             dispatchers.add(topic, member, member::servedBy);
             return member;
         });
-    }
-
-    private CompletableFuture<Topic> begin(WorkRequest request) {
-        return request.selection().isPlain()
-                ? beginGroup(request)
-                : context.host().requireLevel(FeatureLevels.RELEASE_0_4).thenCompose(done -> beginGroup(request));
     }
 
     private CompletableFuture<Topic> beginGroup(WorkRequest request) {

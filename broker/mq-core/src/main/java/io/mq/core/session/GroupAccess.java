@@ -226,9 +226,6 @@ final class GroupAccess {
     }
 
     private CompletableFuture<Boolean> putScope(String group, TopicScope topics) {
-        if (!entries.supportsFilterScopes()) {
-            return done();
-        }
         Instant now = clock.instant();
         CompletableFuture<?>[] removals = entries.policy()
                 .filterScopes()

@@ -3,10 +3,7 @@ package io.mq.core.session;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessToken;
 import io.mq.core.access.Caller;
-import io.mq.core.access.Operation;
 import io.mq.core.access.Permission;
-import io.mq.core.access.Resource;
-import io.mq.core.access.Resource.Kind;
 import io.mq.core.access.Subject;
 import io.mq.core.broker.AccessEntries;
 import io.mq.core.command.access.EditAccessEntryCommand;
@@ -123,17 +120,13 @@ public final class TokenAdministration {
         if (isSession) {
             requireOwnSession(name, lifetime.orElse(LIFETIME_MAX));
         }
-        boolean keepsRoles = entries.supportsProviderRoles();
-        if (!keepsRoles) {
-            requireNoProviderDenial(name, "create a token during the upgrade");
-        }
         String secret = AccessToken.newSecret(random);
         AccessToken token = AccessToken.of(secret, name, validLabel, now, endOfToken(name, now, lifetime), limits)
                 .withCreator(Optional.of(authorizer.caller())
                         .filter(caller -> caller.isKnown() && entries.supportsTokenCreators())
                         .map(Caller::name))
-                .withProviderRoles(keepsRoles ? providerRolesOf(name) : Set.of())
-                .withSession(isSession && entries.supportsSessionTokens());
+                .withProviderRoles(providerRolesOf(name))
+                .withSession(isSession);
         if (!authorizer.isAdministrator()) {
             tokenLimit.requireRoomFor(token);
         }
@@ -151,17 +144,6 @@ public final class TokenAdministration {
                         && named.name().equals(user)
                 ? named.providerRoles()
                 : Set.of();
-    }
-
-    /** Refuses to create a credential that lacks the provider's roles, if it would escape a deny rule on one. */
-    private void requireNoProviderDenial(String user, String purpose) {
-        if (entries.policy().denyRulesOf(providerRolesOf(user)).findAny().isPresent()) {
-            authorizer.require(
-                    Operation.ADMINISTER,
-                    Kind.CLUSTER,
-                    Resource.CLUSTER.name(),
-                    purpose + " while a role from the identity provider has a deny rule");
-        }
     }
 
     /** Keeps callers from prolonging their own access by creating a token. A console session stands for a password. */

@@ -1,5 +1,6 @@
 package io.mq.system.released;
 
+import io.mq.core.command.FeatureLevels;
 import io.mq.testkit.process.ServerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +37,7 @@ class ExpiringStateIT {
             KafkaChecks.assertMembersCommitWithoutRejoining(node, 1);
             assertKafkaAndJobsContinue(node, 0);
 
-            StoreAndMessagingChecks.assertUpgradesFrom(node, 9);
+            StoreAndMessagingChecks.assertUpgradesFrom(node, FeatureLevels.NEWEST);
             assertKafkaAndJobsContinue(node, 1);
         }
     }

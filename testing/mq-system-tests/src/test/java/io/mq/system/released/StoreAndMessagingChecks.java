@@ -27,11 +27,15 @@ public final class StoreAndMessagingChecks {
 
     private StoreAndMessagingChecks() {}
 
-    /** Uses the first set of data at the release's feature level, and the second after the upgrade. */
-    public static void assertUsableAcrossTheUpgrade(Addresses node, int releasedLevel) throws Exception {
+    /**
+     * Uses the first set of data before the upgrade is finished, and the second afterwards.
+     *
+     * @param isPreviousRelease whether the data keeps its feature level until then; older data is raised at startup
+     */
+    public static void assertUsableAcrossTheUpgrade(Addresses node, boolean isPreviousRelease) throws Exception {
         assertUsable(node.grpc(), 0);
         StoreAndMessaging.evictAndSnapshot(node.url());
-        assertUpgradesFrom(node, releasedLevel);
+        assertUpgradesFrom(node, isPreviousRelease ? FeatureLevels.OLDEST_WRITTEN : FeatureLevels.NEWEST);
         assertUsable(node.grpc(), 1);
     }
 

@@ -16,7 +16,6 @@ import io.mq.core.broker.tier.TierObjects;
 import io.mq.core.broker.tier.Tiering;
 import io.mq.core.checkpoint.OutgoingSnapshot;
 import io.mq.core.checkpoint.PinnedCheckpoint;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.store.BeginStoreEpochCommand;
 import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.error.BrokerException;
@@ -126,7 +125,6 @@ final class SnapshotOperations {
     private StoreEpoch describe(long epoch) throws IOException {
         History history = history();
         Optional<CommitSnapshotCommand> last = state().lastSnapshot();
-        boolean isUpgraded = shards.haveLevel(FeatureLevels.RELEASE_0_5);
         List<SnapshotId> snapshots = repository.ids(history);
         if (state().epoch() != epoch) {
             throw superseded();
@@ -136,8 +134,7 @@ final class SnapshotOperations {
                 epoch,
                 last.map(CommitSnapshotCommand::number).orElse(0L),
                 last.map(CommitSnapshotCommand::epoch).orElse(0L),
-                snapshots,
-                isUpgraded);
+                snapshots);
     }
 
     /** Publishes the last committed snapshot if a crash or a store failure has prevented that. */

@@ -11,7 +11,6 @@ import io.mq.core.broker.tier.Tiering;
 import io.mq.core.capacity.Capacity;
 import io.mq.core.capacity.Fill;
 import io.mq.core.capacity.Holder;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -228,7 +227,7 @@ public final class Snapshots {
             operations.orElseThrow().keepLeftovers();
             isPublished = false;
             nextCleanupNanos = now;
-        } else if (unfinishedJobs == 0 && shards.haveLevel(FeatureLevels.RELEASE_0_4)) {
+        } else if (unfinishedJobs == 0 && shards.areLoaded()) {
             if (now - nextAttemptNanos >= 0 && isSnapshotDue()) {
                 var unused = submit(SnapshotJob.Kind.CREATE, this::createAndPrune);
             } else if (now - nextCleanupNanos >= 0) {

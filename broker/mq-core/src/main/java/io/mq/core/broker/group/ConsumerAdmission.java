@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.delivery.DeliveryRole;
 import io.mq.core.delivery.SubscribeRequest;
 import io.mq.core.delivery.SubscriptionAdmission;
@@ -74,10 +73,7 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
                     "this node lags, or is not in contact with the leaders of all shards; use another node");
         }
         Shard shard = shards.all().get(fetchServing.shard().getAsInt());
-        return unless(shard.leadership().isLeading(), NOT_LEADING)
-                .or(() -> unless(
-                        shard.hasLevel(FeatureLevels.GENERATIONS),
-                        "shards can be read individually only after the upgrade has finished; retry then"));
+        return unless(shard.leadership().isLeading(), NOT_LEADING);
     }
 
     /**
@@ -105,7 +101,7 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
     /** Returns whether all of this node's replicas appear to be keeping up with their leaders. */
     boolean areReplicasCurrent() {
         long now = nanoClock.getAsLong();
-        return shards.haveLevel(FeatureLevels.SCALE_OUT)
+        return shards.areLoaded()
                 && !shards.catalog().leadership().isLagging()
                 && shards.all().stream()
                         .allMatch(shard ->

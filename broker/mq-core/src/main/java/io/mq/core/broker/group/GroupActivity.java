@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.TrackIdleGroupsCommand;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +102,7 @@ public final class GroupActivity {
         Set<String> recent = used.stream().filter(isOfShard).collect(Collectors.toSet());
         recent.stream().filter(group -> !stored.contains(group)).forEach(used::remove);
         Optional<Long> term = admission.coordinatorSinceNanos(shard);
-        if (term.isEmpty() || !shards.haveLevel(FeatureLevels.RELEASE_0_6)) {
+        if (term.isEmpty() || !shards.areLoaded()) {
             return storeActive(shard, recent.stream().filter(stored::contains).toList());
         }
         Set<String> idle = shards.state().groups();

@@ -4,7 +4,6 @@ import io.mq.core.broker.shard.CatalogReconciler;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.Command;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.message.group.GroupRecord;
@@ -49,10 +48,8 @@ public final class GroupRegistry {
      * uses the default settings.
      */
     void register(String group) {
-        if (shards.catalog().hasLevel(FeatureLevels.SCALE_OUT)) {
-            Instant now = Instant.ofEpochMilli(clock.millis());
-            submit(shards.catalog(), new PutGroupRecordCommand(new GroupRecord(group, GroupRecord.Kind.LOG, now)));
-        }
+        Instant now = Instant.ofEpochMilli(clock.millis());
+        submit(shards.catalog(), new PutGroupRecordCommand(new GroupRecord(group, GroupRecord.Kind.LOG, now)));
     }
 
     /**
@@ -64,7 +61,7 @@ public final class GroupRegistry {
     }
 
     private List<Command<Boolean>> missedCommands(Shard shard) {
-        if (!shards.haveLevel(FeatureLevels.SCALE_OUT)) {
+        if (!shards.areLoaded()) {
             return List.of();
         }
         GroupRecords wanted = shards.catalog().state().groups();
@@ -83,8 +80,7 @@ public final class GroupRegistry {
     public void sweep() {
         Shard catalog = shards.catalog();
         // Delete nothing while a shard is installing a snapshot, because the shard's offsets are temporarily missing.
-        // An installation also resets the shard's feature level, so haveLevel() is false during that time.
-        boolean canSweep = catalog.leadership().isLeading() && shards.haveLevel(FeatureLevels.SCALE_OUT);
+        boolean canSweep = catalog.leadership().isLeading() && shards.areLoaded();
         Set<GroupRecord> empty = catalog.state()
                 .groups()
                 .all()

@@ -5,7 +5,6 @@ import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.CommitOffsetCommand;
 import io.mq.core.command.group.CommitOffsetCommand.Committed;
 import io.mq.core.command.group.SeekCommand.Sought;
@@ -246,7 +245,7 @@ public final class Groups {
                             offset,
                             KafkaOffset.escape(offset, texts.encrypt(shard, group, id, metadata)),
                             now,
-                            shard.hasLevel(FeatureLevels.GENERATIONS) ? generation : OptionalLong.empty()));
+                            generation));
         });
     }
 

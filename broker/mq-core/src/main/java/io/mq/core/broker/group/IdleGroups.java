@@ -4,13 +4,11 @@ import io.mq.core.backlog.Status;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.cluster.NodeAddresses;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.deletion.Deletion;
 import io.mq.core.deletion.DeletionReason;
 import io.mq.core.delivery.DeliveryConfig;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.queue.lease.Dispatchers;
@@ -190,9 +188,8 @@ public final class IdleGroups {
     }
 
     private void requireCoordinator(String group) {
-        // A shard that is installing a Raft snapshot has no feature level, and lacks the offsets that protect a group.
-        if (!activity.hasCoordinated(shards.coordinatorShard(group), Duration.ZERO)
-                || !shards.haveLevel(FeatureLevels.RELEASE_0_6)) {
+        // A shard that is installing a Raft snapshot lacks the offsets that protect a group.
+        if (!activity.hasCoordinated(shards.coordinatorShard(group), Duration.ZERO) || !shards.areLoaded()) {
             throw BrokerException.notLeading("the coordinator of some groups is changing; retry");
         }
     }
@@ -212,9 +209,6 @@ public final class IdleGroups {
 
     /** Prunes groups at their coordinators, and returns them by name. After a failure, some may have been deleted. */
     public CompletableFuture<List<IdleGroup>> prune(PruneRequest request) {
-        if (!shards.haveLevel(FeatureLevels.RELEASE_0_6)) {
-            throw JournalErrors.tooNew(FeatureLevels.RELEASE_0_6);
-        }
         Set<IdleGroup> found = new ConcurrentSkipListSet<>(Comparator.comparing(IdleGroup::group));
         return CompletableFuture.allOf(shards.all().stream()
                         .map(shard -> Chunks.inTurn(

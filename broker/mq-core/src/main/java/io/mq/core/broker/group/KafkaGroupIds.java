@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.kafka.CoordinatorEpoch;
 import io.mq.core.command.kafka.SetGroupIdCommand;
 import io.mq.core.delivery.KafkaMembers;
@@ -90,11 +89,9 @@ public final class KafkaGroupIds {
         return stored(id.name()).filter(owner -> !owner.equals(id.text())).isPresent();
     }
 
-    /** A shard that is installing a snapshot has neither a feature level nor its offsets. */
+    /** A shard that is installing a snapshot lacks its offsets. */
     private boolean mayExist(String group) {
-        return shards.state().hasGroup(group)
-                || limiter.mayHaveMembers(group)
-                || !shards.haveLevel(FeatureLevels.RELEASE_0_6);
+        return shards.state().hasGroup(group) || limiter.mayHaveMembers(group) || !shards.areLoaded();
     }
 
     /**
@@ -102,9 +99,7 @@ public final class KafkaGroupIds {
      * first {@linkplain KafkaGroups#admitEmpty admit} a new group.
      */
     public CompletableFuture<Boolean> claim(CoordinatorEpoch coordinator, KafkaGroupId id) {
-        // During an upgrade, the ids that older releases accept work without being stored.
-        if (!id.isAmbiguous()
-                || (!shards.coordinatorShard(id.name()).hasLevel(FeatureLevels.RELEASE_0_6) && id.isOnlyEscaped())) {
+        if (!id.isAmbiguous()) {
             return CompletableFuture.completedFuture(false);
         }
         // A group may only seem deleted, because this node lags in the shard that has its offsets.

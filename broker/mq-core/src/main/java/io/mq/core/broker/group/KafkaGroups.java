@@ -108,7 +108,6 @@ public final class KafkaGroups {
 
     /** Makes this node the shard's coordinator. From then on, {@link #records} changes only through its writes. */
     public CompletableFuture<CoordinatorEpoch> elect(int shard) {
-        shards.all().forEach(Shard::requireKafkaLevel);
         return shard(shard)
                 .journal()
                 .submit(new ElectCoordinatorCommand(new CoordinatorEpoch(shard, latestEpoch(shard))))

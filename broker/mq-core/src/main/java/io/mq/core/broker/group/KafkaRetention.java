@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.kafka.AssignTopicsCommand;
 import io.mq.core.delivery.KafkaMembers;
 import io.mq.core.message.topic.Topic;
@@ -89,12 +88,10 @@ public final class KafkaRetention {
     private List<String> unstored(String group, List<Topic> topics) {
         Shard shard = shards.coordinatorShard(group);
         Set<String> stored = shard.state().assignedTopics().topicsOf(group);
-        return shard.hasLevel(FeatureLevels.RELEASE_0_6)
-                ? topics.stream()
-                        .map(Topic::name)
-                        .filter(name -> !stored.contains(name))
-                        .toList()
-                : List.of();
+        return topics.stream()
+                .map(Topic::name)
+                .filter(name -> !stored.contains(name))
+                .toList();
     }
 
     private List<Topic> lackingOffsets(String group, List<Topic> topics) {

@@ -2,7 +2,6 @@ package io.mq.core.broker.group;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.AssignPartitionCommand;
 import io.mq.core.delivery.GroupAssigner;
 import io.mq.core.error.Attempts;
@@ -33,9 +32,6 @@ public final class PartitionAssigner implements GroupAssigner {
     @Override
     public CompletableFuture<Long> assign(String group, Topic topic, int partition, long after) {
         Shard shard = shards.of(topic, partition);
-        if (!shard.hasLevel(FeatureLevels.GENERATIONS)) {
-            return CompletableFuture.completedFuture(after + 1);
-        }
         AssignPartitionCommand command = new AssignPartitionCommand(group, topic.partition(partition), after);
         return Attempts.of(
                 () -> submitAsCoordinator(shard, command)

@@ -1,7 +1,6 @@
 package io.mq.core.broker.kafka;
 
 import io.mq.core.broker.shard.Shard;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.storage.SegmentLog;
@@ -27,11 +26,6 @@ public final class LedPartition {
 
     public int number() {
         return id.partition();
-    }
-
-    /** Returns whether every replica of the partition can read a verbatim batch. */
-    public boolean acceptsVerbatim() {
-        return shard.hasLevel(FeatureLevels.RELEASE_0_6);
     }
 
     public long start() {

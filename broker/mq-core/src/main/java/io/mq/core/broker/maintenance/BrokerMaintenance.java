@@ -197,7 +197,7 @@ public final class BrokerMaintenance {
             propagator.startOn(scheduler, TICK);
             repeat(scheduler, "group propagation", SECOND, registry::propagate);
             // End the subscriptions that another node should now serve. Leader changes already trigger this check. It
-            // must also run periodically, because raising the feature level can change a group's coordinator too.
+            // must also run periodically, because a shard can stay without a leader for too long.
             repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endRedirected);
         }
         new RetentionEnforcer(shards, schedule, queues.maintenance(), scanner, clock).startOn(scheduler, diskSpace);

@@ -2,7 +2,6 @@ package io.mq.core.broker.maintenance;
 
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.log.DeleteSettledCommand;
 import io.mq.core.command.log.DeleteSettledCommand.Skip;
 import io.mq.core.delivery.LagScanner;
@@ -41,10 +40,9 @@ final class SettledOffsets {
 
     /** Returns the command that deletes what no group needs. Its start offset may lie before that of the log. */
     DeleteSettledCommand deletion(Topic topic, PartitionId partition, SegmentLog log) {
-        boolean maySkip = shards.haveLevel(FeatureLevels.RELEASE_0_5);
         List<Skip> skips = new ArrayList<>();
         long settled = lowest(topic, partition, log, committed -> {
-            if (!maySkip || !hasFixedFilter(committed.group()) || skips.size() == DeleteSettledCommand.SKIPS_MAX) {
+            if (!hasFixedFilter(committed.group()) || skips.size() == DeleteSettledCommand.SKIPS_MAX) {
                 return committed.offset();
             }
             skips.add(new Skip(committed.group(), committed.offset()));

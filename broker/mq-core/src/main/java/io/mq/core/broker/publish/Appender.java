@@ -9,7 +9,6 @@ import io.mq.core.broker.shard.DiskSpace;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.command.Command;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.deduplication.AppendOnceCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.queue.ScheduleCommand;
@@ -325,10 +324,6 @@ public final class Appender {
     }
 
     private RecordBatch storable(Topic topic, PartitionId log, RecordBatch batch, long nowMillis) {
-        if (!shards.haveLevel(FeatureLevels.RELEASE_0_5)) {
-            // Nodes of older releases store no bounds, and all replicas must store the same bytes.
-            batch.omitBounds();
-        }
         batch.stampAppendTime(nowMillis);
         RecordBatch stored = encryptor.encrypt(shards.of(topic, log.main().partition()), log, batch);
         diskSpace.recordWrite(stored.sizeInBytes());

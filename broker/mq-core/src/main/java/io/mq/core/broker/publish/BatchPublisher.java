@@ -3,16 +3,13 @@ package io.mq.core.broker.publish;
 import io.mq.batch.Compression;
 import io.mq.batch.InvalidBatchException;
 import io.mq.batch.RecordBatch;
-import io.mq.batch.RecordCodec;
 import io.mq.batch.RegionBuffers;
 import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.producer.OpenProducerCommand.Opened;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.Bounds;
 import io.mq.core.message.Due;
 import io.mq.core.message.PartitionId;
@@ -20,7 +17,6 @@ import io.mq.core.message.topic.DeduplicationId;
 import io.mq.core.message.topic.KafkaTopicConfig;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.message.topic.TopicSetting;
-import io.mq.core.read.BatchRecords;
 import io.mq.core.state.producer.KafkaSequences;
 import io.mq.core.state.topic.Catalog;
 import java.time.InstantSource;
@@ -148,7 +144,6 @@ public final class BatchPublisher {
      */
     public CompletableFuture<Published> publishFromKafka(Topic topic, int partition, RecordBatch batch) {
         Shard shard = shards.of(topic, Catalog.require(topic, partition).partition());
-        shard.requireKafkaLevel();
         if (batch.producerId() != 0) {
             limiter.requireRoomForProducer(batch.producerId(), topic, shard);
             batch.stampProducer(batch.producerId(), KafkaSequences.mark(batch.producerEpoch()), batch.baseSequence());
@@ -156,7 +151,7 @@ public final class BatchPublisher {
         RecordBatch stored = compressed(topic, batch);
         appender.requireAvailable(Optional.empty());
         if (stored.isVerbatim()) {
-            requireVerbatimAccepted(topic, shard, stored);
+            requireVerbatimAccepted(topic, stored);
         } else if (mayBeRefused(topic, stored)) {
             requireValid(topic.withoutSizeLimit(), stored);
         }
@@ -169,14 +164,10 @@ public final class BatchPublisher {
      */
     private boolean mayBeRefused(Topic topic, RecordBatch converted) {
         return converted.uncompressedSize() > limits.messageBytesMax()
-                || (topic.config().isCompacted() && !converted.declaresNoTtl())
-                || !shards.haveLevel(FeatureLevels.RELEASE_0_5);
+                || (topic.config().isCompacted() && !converted.declaresNoTtl());
     }
 
-    private static void requireVerbatimAccepted(Topic topic, Shard shard, RecordBatch batch) {
-        if (!shard.hasLevel(FeatureLevels.RELEASE_0_6)) {
-            throw JournalErrors.tooNew(FeatureLevels.RELEASE_0_6);
-        }
+    private static void requireVerbatimAccepted(Topic topic, RecordBatch batch) {
         if (topic.config().isCompacted() && !batch.declaresNoTtl()) {
             CompactedRecords.requireValid(topic, batch);
         }
@@ -229,16 +220,6 @@ public final class BatchPublisher {
         if (topic.config().isCompacted()) {
             CompactedRecords.requireValid(topic, batch);
         }
-        if (!shards.haveLevel(FeatureLevels.RELEASE_0_5) && hasExtendedFields(topic, batch)) {
-            throw JournalErrors.tooNew(FeatureLevels.RELEASE_0_5);
-        }
-    }
-
-    /** Only the header of a compressed batch is examined, unless the topic validates its records anyway. */
-    private static boolean hasExtendedFields(Topic topic, RecordBatch batch) {
-        boolean isValidated = batch.compression() == Compression.NONE || decompresses(topic);
-        return batch.declaresCreateTimes()
-                || (isValidated && BatchRecords.anyMatch(batch, RecordCodec::hasExtendedFields));
     }
 
     /** Returns whether {@link #requireValid} decompresses the topic's batches. */

@@ -7,11 +7,9 @@ import io.mq.core.broker.shard.Limits;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
 import io.mq.core.broker.topic.Topics;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
-import io.mq.core.journal.JournalErrors;
 import io.mq.core.message.Names;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.Place;
@@ -155,9 +153,6 @@ public final class Publisher {
     }
 
     private void requireStorable(Topic topic, Record record) {
-        if (record.hasExtendedFields() && !shards.haveLevel(FeatureLevels.RELEASE_0_5)) {
-            throw JournalErrors.tooNew(FeatureLevels.RELEASE_0_5);
-        }
         int messageBytesMax = limits.messageBytesMax(topic);
         require(
                 record.sizeInBytes() <= messageBytesMax,

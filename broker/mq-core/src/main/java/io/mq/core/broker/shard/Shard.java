@@ -1,9 +1,6 @@
 package io.mq.core.broker.shard;
 
 import io.mq.core.cluster.Leadership;
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.error.BrokerException;
-import io.mq.core.error.Reason;
 import io.mq.core.journal.Journal;
 import io.mq.core.state.ShardState;
 
@@ -17,15 +14,6 @@ public record Shard(int number, ShardData data, Journal journal, Leadership lead
 
     public Shard(int number, ShardData data, Leadership leadership) {
         this(number, data, data.journal(), leadership, new Barriers(data.journal()));
-    }
-
-    /** @throws BrokerException {@link Reason#UPGRADE_UNFINISHED} if the shard cannot store what Kafka clients send */
-    public void requireKafkaLevel() {
-        if (!hasLevel(FeatureLevels.RELEASE_0_5)) {
-            throw BrokerException.of(
-                    Reason.UPGRADE_UNFINISHED,
-                    "Kafka clients can write only after the upgrade to mq 0.5.0 has finished; wait, or run 'mq cluster upgrade'");
-        }
     }
 
     public ShardState state() {

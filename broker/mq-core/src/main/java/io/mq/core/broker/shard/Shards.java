@@ -31,12 +31,6 @@ public final class Shards {
     private final Capacities capacities;
     private final ShardAvailability availability;
 
-    /**
-     * Caches the result of {@code distributesCoordinators()} once it is true. The result depends on the shards' feature
-     * levels, and must not change back when a snapshot installation temporarily resets a level.
-     */
-    private volatile boolean distributesCoordinators;
-
     public Shards(List<Shard> all, boolean isReplicated) {
         this(all, isReplicated, System::nanoTime);
     }
@@ -122,15 +116,9 @@ public final class Shards {
         return distributesCoordinators() ? all.get(Partitioner.coordinatorShardOf(name, all.size())) : catalog();
     }
 
-    /**
-     * Returns true if the work of coordinating consumer groups is spread over the leaders of all shards. Returns false
-     * if the leader of the catalog shard coordinates every group, as older versions of mq expect.
-     */
+    /** Returns whether groups have different coordinators, which is the case with several shards. */
     public boolean distributesCoordinators() {
-        if (!distributesCoordinators && all.size() > 1 && haveLevel(FeatureLevels.SCALE_OUT)) {
-            distributesCoordinators = true;
-        }
-        return distributesCoordinators;
+        return all.size() > 1;
     }
 
     /** A shard has outdated settings for a moment if it misses a change, or receives two changes out of order. */
@@ -143,7 +131,7 @@ public final class Shards {
                 .isPresent();
     }
 
-    /** Returns whether every shard has reached a feature level. Every published batch calls this. */
+    /** Returns whether every shard has reached a feature level. */
     public boolean haveLevel(int level) {
         for (Shard shard : all) {
             if (!shard.hasLevel(level)) {
@@ -151,6 +139,14 @@ public final class Shards {
             }
         }
         return true;
+    }
+
+    /**
+     * Returns false while a replica may lack most of its state: before it is first raised, and while it installs a Raft
+     * snapshot, which resets its feature level.
+     */
+    public boolean areLoaded() {
+        return haveLevel(FeatureLevels.OLDEST_WRITTEN);
     }
 
     public StateView state() {

@@ -3,7 +3,6 @@ package io.mq.core.broker.tier;
 import io.mq.batch.RecordBatch;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.store.AddTieredSegmentCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -153,9 +152,7 @@ final class SegmentUploader {
     }
 
     private boolean mayUpload(TieredLog log) {
-        return log.shard().leadership().isLeading()
-                && log.shard().hasLevel(FeatureLevels.RELEASE_0_4)
-                && store.hasHistory();
+        return log.shard().leadership().isLeading() && store.hasHistory();
     }
 
     private void upload(Deque<Map.Entry<TieredLog, Iterator<Pending>>> turns) throws IOException {
@@ -224,7 +221,7 @@ final class SegmentUploader {
 
     private Optional<TieredSegment> waitOrSkip(TieredLog log, Pending pending, IOException cause, long repairs) {
         Damage known = damaged.get(log.tier());
-        if (known != null && known.segment.equals(pending) && log.shard().hasLevel(FeatureLevels.RELEASE_0_5)) {
+        if (known != null && known.segment.equals(pending)) {
             LOG.log(Level.WARNING, "A segment of {0} stays out of tiered storage: {1}", log, cause.getMessage());
             return Optional.of(log.tier().skip(log.id(), pending));
         }

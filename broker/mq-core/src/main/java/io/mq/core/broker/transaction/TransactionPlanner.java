@@ -12,7 +12,6 @@ import io.mq.core.broker.transaction.TransactionPlan.PlannedBatch;
 import io.mq.core.broker.transaction.TransactionRequest.Acks;
 import io.mq.core.broker.transaction.TransactionRequest.Offset;
 import io.mq.core.broker.transaction.TransactionRequest.Publish;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.transaction.TransactionParts;
 import io.mq.core.command.transaction.TransactionParts.Ack;
 import io.mq.core.command.transaction.TransactionParts.AckPart;
@@ -129,7 +128,7 @@ public final class TransactionPlanner {
     private int coordinatorFor(TransactionRequest request, Topic topic) {
         int shard = Bounds.require(
                 "coordinator_shard", request.coordinator().orElse(topic.shardOf(0)), 0, shards.count() - 1);
-        if (!shards.availability().isStuck(shard) || !shards.haveLevel(FeatureLevels.RELEASE_0_6)) {
+        if (!shards.availability().isStuck(shard)) {
             return shard;
         }
         int other = IntStream.range(0, topic.partitions())

@@ -48,11 +48,6 @@ public record KafkaGroupId(String text, String name) {
         return text.equals(name);
     }
 
-    /** Returns whether releases before 0.6 accept the id. */
-    public boolean isOnlyEscaped() {
-        return NameEscapes.ofDestination(text).equals(name);
-    }
-
     /** Returns whether another id may have the same name. */
     public boolean isAmbiguous() {
         return ESCAPE.matcher(name).find();

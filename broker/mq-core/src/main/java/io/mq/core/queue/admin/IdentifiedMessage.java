@@ -1,6 +1,5 @@
 package io.mq.core.queue.admin;
 
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.delivery.MemberDescription;
@@ -129,8 +128,7 @@ public final class IdentifiedMessage {
     private CompletableFuture<Boolean> tryDrop(String group) {
         MessageSettlement cancel = new MessageSettlement(place.offset(), 0, SettlementAction.CANCEL);
         return context.host()
-                .requireLevel(FeatureLevels.RELEASE_0_6)
-                .thenCompose(upgraded -> context.host().startInAddedPartitions(group, topic))
+                .startInAddedPartitions(group, topic)
                 .thenCompose(begun -> context.settle(topic, new QueueId(group, place.log()), List.of(cancel)))
                 .thenApply(states -> states.get(0).isPresent());
     }

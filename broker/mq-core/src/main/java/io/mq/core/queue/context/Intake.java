@@ -128,24 +128,20 @@ public final class Intake {
     /** Returns the number of messages that may be admitted before the queue has read up to them. */
     public int earlyCapacity(BacklogSummary summary) {
         int room = EARLY_MAX - summary.early().ready() - summary.early().blocked();
-        return memory.isShort() || !host.hasLevel(FeatureLevels.RELEASE_0_5)
+        return memory.isShort()
                 ? 0
                 : Math.min(room, memory.mayReadAhead() ? QueueContext.MESSAGES_MAX : StateMemory.OPEN_ASSURED);
     }
 
-    public boolean canBypass() {
-        return host.hasLevel(FeatureLevels.RELEASE_0_6);
-    }
-
     int blockedMax(BacklogSummary summary) {
         long affordable = memory.blockedMax();
-        return affordable < BLOCKED_MAX && summary.blocked() > 0 && canBypass() ? (int) affordable : BLOCKED_MAX;
+        return affordable < BLOCKED_MAX && summary.blocked() > 0 ? (int) affordable : BLOCKED_MAX;
     }
 
     /** The threshold is half of the limit, because a key that drains quickly keeps its queue just below the limit. */
     public boolean needsBypass(BacklogSummary summary) {
         int blocked = summary.blocked() - summary.early().blocked();
-        return blocked > 0 && blocked >= blockedMax(summary) / 2 && canBypass();
+        return blocked > 0 && blocked >= blockedMax(summary) / 2;
     }
 
     /** Returns how many offsets a key must be behind a busy key to take turns with it, or empty if no key is busy. */
@@ -345,17 +341,14 @@ public final class Intake {
     }
 
     /**
-     * Returns the backlog entry for damaged records. Their keys are unknown, so they block no other message. Until all
-     * nodes understand ranges, each record gets an entry of size 0, which is parked at its first delivery.
+     * Returns the backlog entry for damaged records. Their keys are unknown, so they block no other message.
      */
     private Arrival damagedArrival(Place place, long rangeEndMax) {
         long appendedAt = records.damaged()
                 .find(place)
                 .map(DamagedRecords.Range::appendedAt)
                 .orElse(0L);
-        return host.hasLevel(FeatureLevels.RELEASE_0_5)
-                ? Arrival.unreadable(place.offset(), Math.min(records.damaged().endOf(place), rangeEndMax), appendedAt)
-                : new Arrival(place.offset(), 0, 0, appendedAt, 0);
+        return Arrival.unreadable(place.offset(), Math.min(records.damaged().endOf(place), rangeEndMax), appendedAt);
     }
 
     public Arrival arrival(Topic topic, long offset, Stored stored, MessageDigest digest) {

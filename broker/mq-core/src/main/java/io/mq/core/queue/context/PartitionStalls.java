@@ -75,9 +75,6 @@ public final class PartitionStalls {
         Intake intake = context.intake();
         Intake.Bypassed bypassed = intake.bypassed(backlog);
         long unread = intake.unread(backlog.id(), Math.max(summary.next(), bypassed.frontier()));
-        if (!intake.canBypass()) {
-            return Optional.of(blocked(backlog, summary, unread, "a finished upgrade"));
-        }
         if (unread == 0) {
             return Optional.empty();
         }

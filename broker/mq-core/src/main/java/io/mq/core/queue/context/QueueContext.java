@@ -6,7 +6,6 @@ import io.mq.core.backlog.Item;
 import io.mq.core.command.CarriedBatch;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.LeaseCommand;
 import io.mq.core.command.queue.LeaseCommand.Admission;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
@@ -211,7 +210,7 @@ public record QueueContext(
 
     /** Returns the value for {@link LeaseCommand#resumedAt}. */
     public long resumedAt(Topic topic, QueueId queue) {
-        return host.hasLevel(FeatureLevels.RELEASE_0_6) ? host.outages().resumedAt(topic, queue) : 0;
+        return host.outages().resumedAt(topic, queue);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.BacklogSummary;
 import io.mq.core.backlog.Status;
 import io.mq.core.backlog.UnreadBatches;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
@@ -294,9 +293,7 @@ public final class Dispatcher {
             findOffers(found, settings.retries());
         }
         List<Offer> offers = found.inServingOrder();
-        awaitsAppends = found.mayPipeline()
-                && context.host().hasLevel(FeatureLevels.RELEASE_0_6)
-                && offers.stream().allMatch(this::isNearEnd);
+        awaitsAppends = found.mayPipeline() && offers.stream().allMatch(this::isNearEnd);
         try (Permits permits = new Permits(throttle, this)) {
             if (offers.stream().anyMatch(Offer::isOpen)) {
                 lease(offers, found.mayPipeline(), settings, permits);

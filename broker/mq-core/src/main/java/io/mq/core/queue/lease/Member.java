@@ -1,6 +1,5 @@
 package io.mq.core.queue.lease;
 
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.LeaseCommand.LeaseDemand;
 import io.mq.core.error.BrokerException;
@@ -150,7 +149,7 @@ public abstract class Member {
         GroupSettings settings = context.state().settings(request.group());
         return new LeaseTerms(
                 request.lease().orElseGet(settings::lease),
-                settings.timeLimit().filter(limit -> context.host().hasLevel(FeatureLevels.RELEASE_0_6)),
+                settings.timeLimit(),
                 settings.retries().shownMaxAttempts());
     }
 

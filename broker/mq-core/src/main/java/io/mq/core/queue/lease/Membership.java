@@ -3,7 +3,6 @@ package io.mq.core.queue.lease;
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Item;
 import io.mq.core.backlog.Status;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.LeaseCommand.Granted;
 import io.mq.core.command.queue.LeaseCommand.Lease;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
@@ -151,7 +150,7 @@ public final class Membership extends Member {
     /** A transaction that spans a reconnect may need a key's next message before it commits the earlier ones. */
     @Override
     boolean continues(Lease lease) {
-        return super.continues(lease) || (isInherited(lease) && context.host().hasLevel(FeatureLevels.RELEASE_0_6));
+        return super.continues(lease) || isInherited(lease);
     }
 
     private boolean isInherited(Lease lease) {

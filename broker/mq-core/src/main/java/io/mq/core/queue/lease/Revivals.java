@@ -1,7 +1,6 @@
 package io.mq.core.queue.lease;
 
 import io.mq.core.backlog.Status;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.command.queue.SettleCommand.SettlementAction;
 import io.mq.core.message.DeliveryState;
@@ -21,8 +20,7 @@ record Revivals(QueueContext context, Throttles throttles) {
 
     CompletableFuture<List<Optional<DeliveryState>>> settle(
             Topic topic, QueueId queue, List<MessageSettlement> settlements) {
-        if (settlements.stream().noneMatch(Revivals::isRenewal)
-                || !context.host().hasLevel(FeatureLevels.RELEASE_0_6)) {
+        if (settlements.stream().noneMatch(Revivals::isRenewal)) {
             return context.settle(topic, queue, settlements);
         }
         if (context.state().settings(queue.group()).limits().concurrency() == 0) {

@@ -1,6 +1,5 @@
 package io.mq.core.queue.maintenance;
 
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.queue.PurgeQueueCommand;
 import io.mq.core.delivery.StartPosition;
@@ -57,7 +56,8 @@ public final class Purges {
     public CompletableFuture<Purged> trim(
             String topic, OptionalInt partition, StartPosition before, PurgeOptions options) {
         PurgeTally tally = new PurgeTally(state);
-        return upToDate()
+        return context.host()
+                .caughtUp()
                 .thenApply(done -> state.requireTopic(topic))
                 .thenCompose(found ->
                         context.query(() -> previewTrim(found, partition, before, options, tally), tally::size))
@@ -71,14 +71,11 @@ public final class Purges {
      */
     public CompletableFuture<Purged> purgeGroup(
             String group, Optional<String> topic, Predicate<String> isVisible, PurgeOptions options) {
-        return upToDate()
+        return context.host()
+                .caughtUp()
                 .thenCompose(
                         done -> context.query(() -> previewSkip(group, topicsOf(group, topic, isVisible), options)))
                 .thenCompose(preview -> apply(preview, options, partition -> skipPartition(group, partition)));
-    }
-
-    private CompletableFuture<Void> upToDate() {
-        return context.host().caughtUp().thenCompose(done -> context.host().requireLevel(FeatureLevels.RELEASE_0_4));
     }
 
     /** Continues after the partitions in {@code tally}, because a lookup by time may have to wait for a download. */

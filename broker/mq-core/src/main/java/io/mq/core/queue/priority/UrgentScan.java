@@ -267,7 +267,7 @@ final class UrgentScan {
     private void checkKeys(SegmentLog log) {
         position = Math.max(position, log.start());
         long unread = backlog.bypass().nextUnread(position);
-        if (unread - position >= SKIP_MIN && context.intake().canBypass()) {
+        if (unread - position >= SKIP_MIN) {
             position = unread;
             hasSkipped = true;
             return;

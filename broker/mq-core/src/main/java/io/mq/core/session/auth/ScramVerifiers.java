@@ -7,7 +7,6 @@ import io.mq.core.access.User;
 import io.mq.core.broker.AccessEntries;
 import io.mq.core.broker.RefusalCheck;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
-import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import java.util.Optional;
@@ -47,18 +46,13 @@ public final class ScramVerifiers {
         return isOn;
     }
 
-    /** Returns the verifier for a new password, or none if SCRAM is off or the upgrade to 0.6.0 is unfinished. */
+    /** Returns the verifier for a new password, or none if SCRAM is off. */
     public CompletableFuture<Optional<ScramVerifier>> create(Optional<String> password) {
-        CompletableFuture<Optional<ScramVerifier>> none = CompletableFuture.completedFuture(Optional.empty());
         if (!isOn || password.isEmpty()) {
-            return none;
+            return CompletableFuture.completedFuture(Optional.empty());
         }
-        CompletableFuture<Void> levelKnown =
-                entries.supportsScram() ? CompletableFuture.completedFuture(null) : refusals.catchUp();
         char[] chars = password.get().toCharArray();
-        return levelKnown.thenCompose(done -> entries.supportsScram()
-                ? passwords.enqueue(() -> Optional.of(new ScramVerifier(ScramVerifier.hash(chars))))
-                : none);
+        return passwords.enqueue(() -> Optional.of(new ScramVerifier(ScramVerifier.hash(chars))));
     }
 
     /** Returns the user's verifier or a decoy. Both take the same steps, and fail for the same reasons. */
@@ -80,11 +74,6 @@ public final class ScramVerifiers {
 
     /** The cluster's first SCRAM sign-in creates the secret. If several race, the first command wins. */
     private CompletableFuture<Void> createSecret() {
-        if (!entries.supportsScram()) {
-            throw BrokerException.of(
-                    Reason.UPGRADE_UNFINISHED,
-                    "SCRAM needs the formats of mq 0.6.0; run 'mq cluster upgrade', and then set the passwords again");
-        }
         Secret secret = new Secret(DECOY_SECRET, AccessToken.newSecret(random));
         return entries.put(secret.toEntry(), Expected.NOTHING)
                 .exceptionallyCompose(failure -> Failures.hasReason(failure, Reason.USER_EXISTS)

@@ -231,7 +231,10 @@ class CodecTest {
                 .isEqualTo(original);
 
         received.clearProperties();
-        assertThat(MessageEncoder.toRecord(received).hasExtendedFields()).isFalse();
+        Record cleared = MessageEncoder.toRecord(received);
+        assertThat(cleared.isTombstone()).isFalse();
+        assertThat(cleared.createTimeMillis()).isEmpty();
+        assertThat(cleared.needsHeaderList()).isFalse();
     }
 
     @Test
