@@ -11,7 +11,6 @@ import io.mq.cluster.peer.Peers;
 import io.mq.cluster.ratis.RatisConnections;
 import io.mq.cluster.ratis.RatisNode;
 import io.mq.cluster.ratis.ShardStatus;
-import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.cluster.shard.ShardComponents;
 import io.mq.cluster.upgrade.TooOldException;
 import io.mq.core.broker.SignInGuard;
@@ -87,32 +86,29 @@ final class ClusterMaintenance {
     ClusterMaintenance(
             ClusterConfig config,
             DataDirectory directory,
-            RatisNode ratis,
-            RollbackDetector rollbacks,
+            NodeStartup startup,
             List<ShardComponents> shardComponents,
-            Peers peers,
-            NodeInfo self,
-            Optional<ClusterIdentity> identity,
             BackgroundTask task,
             LongSupplier nanoClock) {
         this.config = config;
         this.directory = directory;
-        this.ratis = ratis;
+        this.ratis = startup.ratis();
+        this.peers = startup.peers();
         this.shards = shardComponents.stream()
                 .map(components -> new ReplicaMaintenance(components, peers, ratis.electionTimeout(), nanoClock))
                 .toList();
         this.connector = new RaftConnector(
                 new RatisConnections(ratis, shardComponents.get(0).shard()));
-        this.peers = peers;
-        this.self = self;
-        this.identity = identity;
+        this.self = startup.info();
+        this.identity = startup.identity();
         this.coordinator = new LeaderCoordinator(peers, ratis.electionTimeout(), task, nanoClock);
         this.voters = new VoterCoordinator(config.replicationFactor(), peers, task, nanoClock);
         this.peerStates = new PeerStates(peers, nanoClock);
-        this.diagnosis = ElectionDiagnosis.ofThisProcess(ratis.electionTimeout(), ClusterNode.TICK_MILLIS, nanoClock);
+        this.diagnosis =
+                ElectionDiagnosis.ofThisProcess(ratis.electionTimeout(), MaintenanceThread.TICK_MILLIS, nanoClock);
         this.removal = new RemovalDetector(nanoClock);
-        this.marks = new MarkExchange(rollbacks, peers, nanoClock);
-        this.rollback = new RollbackRecovery(rollbacks, removal, ratis, shards, this::changePeerId);
+        this.marks = new MarkExchange(startup.rollbacks(), peers, nanoClock);
+        this.rollback = new RollbackRecovery(startup.rollbacks(), removal, ratis, shards, this::changePeerId);
     }
 
     /** @param canServe whether this node has finished starting, and its storage is healthy enough for it to lead */

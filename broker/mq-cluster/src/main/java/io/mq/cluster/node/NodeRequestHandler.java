@@ -13,11 +13,8 @@ import io.mq.cluster.shard.ChecksumMonitor;
 import io.mq.cluster.shard.ReplicaSegments;
 import io.mq.cluster.shard.ShardComponents;
 import io.mq.core.broker.client.ClientDescription;
-import io.mq.core.broker.client.ClientRegistry;
 import io.mq.core.broker.group.IdleGroup;
-import io.mq.core.broker.group.IdleGroups;
 import io.mq.core.command.RaiseLevelCommand;
-import io.mq.core.overview.NodeReport;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -48,20 +45,14 @@ final class NodeRequestHandler {
     private final Map<String, ShardComponents> shardComponents;
     private final int replicationFactor;
     private final Duration commitTimeout;
+    private final LocalBroker broker;
+    private final LossMonitor losses;
     private final Node node;
 
     /** The operations that concern the whole node rather than one shard. */
     interface Node {
 
         NodeState state();
-
-        NodeReport report();
-
-        LossMonitor losses();
-
-        ClientRegistry clients() throws IOException;
-
-        IdleGroups idleGroups() throws IOException;
 
         /** Returns the nodes in this node's view. */
         List<NodeInfo> present();
@@ -77,10 +68,17 @@ final class NodeRequestHandler {
      * @param replicationFactor the desired number of voters per shard
      */
     NodeRequestHandler(
-            Map<String, ShardComponents> shardComponents, int replicationFactor, ElectionTimeout election, Node node) {
+            Map<String, ShardComponents> shardComponents,
+            int replicationFactor,
+            ElectionTimeout election,
+            LocalBroker broker,
+            LossMonitor losses,
+            Node node) {
         this.shardComponents = Map.copyOf(shardComponents);
         this.replicationFactor = replicationFactor;
         this.commitTimeout = election.extend(COMMIT_TIMEOUT);
+        this.broker = broker;
+        this.losses = losses;
         this.node = node;
     }
 
@@ -88,18 +86,18 @@ final class NodeRequestHandler {
         if (request instanceof NodeRequest.AskState) {
             return node.state().encoded();
         } else if (request instanceof NodeRequest.AskReport) {
-            return node.report().encoded();
+            return broker.report().encoded();
         } else if (request instanceof NodeRequest.AskClients) {
-            return ClientDescription.encode(node.clients().report());
+            return ClientDescription.encode(broker.clients().report());
         } else if (request instanceof NodeRequest.DisconnectClient client) {
-            node.clients().disconnect(client.id());
+            broker.clients().disconnect(client.id());
         } else if (request instanceof NodeRequest.PruneGroups prune) {
-            return IdleGroup.encode(await(node.idleGroups().pruneCoordinated(prune.request())));
+            return IdleGroup.encode(await(broker.idleGroups().pruneCoordinated(prune.request())));
         } else if (request instanceof NodeRequest.AskChecksums ask) {
             return ChecksumMonitor.encode(
                     components(ask.shard()).data().state().checksum().samples());
         } else if (request instanceof NodeRequest.CompareHistories compare) {
-            return node.losses().answer(compare);
+            return losses.answer(compare);
         } else if (request instanceof NodeRequest.ProbeOffsets probe) {
             return LostOffsets.answer(components(probe.shard()).data().state(), probe.probes());
         } else if (request instanceof NodeRequest.OpenSnapshot open) {
