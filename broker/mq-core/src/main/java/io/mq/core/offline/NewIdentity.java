@@ -4,7 +4,6 @@ import io.mq.core.backup.SnapshotId;
 import io.mq.core.backup.Transfers;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.checkpoint.CheckpointStore;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
@@ -136,11 +135,10 @@ public final class NewIdentity {
      */
     public void write(List<StateImage> images, Optional<SnapshotId> source) throws IOException {
         BrokerPlatform platform = context.platform();
-        // Older versions would ignore the history id and the retention hold. A shard that has lost its checkpoint gets
-        // the others' level, or the node would write the older format until it has raised the level again.
-        long level = images.stream()
-                .map(image -> image.rows(FeatureLevel.NUMBERS).getOrDefault(FeatureLevel.LEVEL, 0L))
-                .reduce((long) FeatureLevels.RELEASE_0_4, Math::max);
+        // A shard that has lost its checkpoint gets the others' level, or the node would write the older format until
+        // it
+        // has raised the level again.
+        long level = images.stream().mapToInt(FeatureLevel::of).max().orElseThrow();
         for (int shard = 0; shard < images.size(); shard++) {
             StateImage fenced =
                     Fencing.apply(images.get(shard), shard, platform.clock().instant());

@@ -1,7 +1,5 @@
 package io.mq.core.recover;
 
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.encryption.AddTopicKeyCommand;
 import io.mq.core.command.topic.AlterTopicCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
@@ -257,8 +255,6 @@ final class CatalogRepair {
 
     private void update(ShardDraft shard) throws IOException {
         shard.change(state -> {
-            // Older feature levels do not save partition placements. NewIdentity raises the level to this one anyway.
-            ShardDraft.apply(state, new RaiseLevelCommand(FeatureLevels.RELEASE_0_4));
             state.catalog().topics().stream()
                     .filter(topic -> !topics.containsKey(topic.id()))
                     .forEach(topic -> ShardDraft.apply(state, new DeleteTopicCommand(topic.id())));

@@ -160,7 +160,7 @@ final class ShardDraft {
         lastIndex = Math.max(base, directory.lastCheckpoint().read());
         change(state -> {
             if (base == 0 && isFirstLevelUnrecorded()) {
-                apply(state, new RaiseLevelCommand(FeatureLevels.NEWEST));
+                apply(state, new RaiseLevelCommand(DataDirectory.firstLevel(disk, directory.root())));
             }
             Optional<String> damage = read((index, commands) -> {
                 lastIndex = Math.max(lastIndex, index);
@@ -189,7 +189,7 @@ final class ShardDraft {
         }
     }
 
-    /** A new single node records its feature level only in the checkpoint, but the level affects what queues keep. */
+    /** A new single node does not journal its feature level, but the level affects what queues keep. */
     private boolean isFirstLevelUnrecorded() throws IOException {
         AtomicBoolean isUnrecorded = new AtomicBoolean();
         JournalSalvage.read(

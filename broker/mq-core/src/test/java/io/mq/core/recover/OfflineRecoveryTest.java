@@ -668,6 +668,21 @@ class OfflineRecoveryTest {
     }
 
     @Test
+    void wholeJournalOfThePreviousReleaseIsReplayedAtItsLevel() throws IOException {
+        start();
+        publish("first");
+        crash(Survival.NOTHING);
+        checkpoint = Optional.empty();
+        disk.replace(
+                ROOT.resolve("node.properties"),
+                "format=1\nnode-id=n\ncreated=2026-01-01T00:00:00Z\n".getBytes(StandardCharsets.UTF_8));
+
+        run(false, true);
+
+        assertThat(FeatureLevel.of(node.store().load())).isEqualTo(FeatureLevels.RELEASE_0_6);
+    }
+
+    @Test
     void gapIsNotFilledWithBatchesFromBeforeTheLogStart() throws IOException {
         start();
         restart();

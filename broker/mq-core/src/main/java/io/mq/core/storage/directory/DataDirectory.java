@@ -1,5 +1,6 @@
 package io.mq.core.storage.directory;
 
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.CorruptFileException;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  * <table>
  * <caption>Layout</caption>
  * <tr><td>{@code lock}</td><td>locked while a node runs</td></tr>
- * <tr><td>{@code node.properties}</td><td>format version, node id and creation time</td></tr>
+ * <tr><td>{@code node.properties}</td><td>format version, node id, creation time and first feature level</td></tr>
  * <tr><td>{@code journal/}</td><td>commands since the last checkpoint</td></tr>
  * <tr><td>{@code checkpoint/}</td><td>the checkpoint store's files</td></tr>
  * <tr><td>{@code shards/<shard>/topics/<name>-<id>/<partition>/}</td><td>segments</td></tr>
@@ -189,8 +190,29 @@ public final class DataDirectory implements Closeable {
 
     /** Durably sets the node id of a directory that the caller has locked. */
     public static void writeNodeId(Disk disk, Path root, String nodeId, Instant now) throws IOException {
-        String content = String.format(Locale.ROOT, "format=%d%nnode-id=%s%ncreated=%s%n", FORMAT, nodeId, now);
+        String content = String.format(
+                Locale.ROOT,
+                "format=%d%nnode-id=%s%ncreated=%s%nfirst-level=%d%n",
+                FORMAT,
+                nodeId,
+                now,
+                FeatureLevels.NEWEST);
         disk.replace(root.resolve(NODE_PROPERTIES), content.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the feature level with which a single node began in this directory. Releases up to 0.6.0 did not record it.
+     * If the file is lost or damaged, returns the newest level.
+     */
+    public static int firstLevel(Disk disk, Path root) throws IOException {
+        Path file = root.resolve(NODE_PROPERTIES);
+        try {
+            Properties properties = disk.exists(file) ? PropertiesFile.read(disk, file) : new Properties();
+            int unrecorded = properties.containsKey("created") ? FeatureLevels.RELEASE_0_6 : FeatureLevels.NEWEST;
+            return Integer.parseInt(properties.getProperty("first-level", Integer.toString(unrecorded)));
+        } catch (IllegalArgumentException e) {
+            return FeatureLevels.NEWEST;
+        }
     }
 
     private static String readNodeId(Disk disk, Path propertiesFile) throws IOException {
