@@ -18,7 +18,6 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.command.Command;
 import io.mq.core.command.Tagged;
 import io.mq.core.config.ConfigFile;
-import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.DamageReport;
 import io.mq.core.queue.context.DamagedRecords;
 import io.mq.core.queue.context.DeadLetter;
@@ -32,8 +31,7 @@ import io.mq.core.queue.lease.Dispatcher;
 import io.mq.core.queue.lease.KeyOwners;
 import io.mq.core.queue.lease.Member;
 import io.mq.core.queue.lease.Poll;
-import io.mq.core.queue.priority.PrioritySearch;
-import io.mq.core.queue.priority.PrioritySearches;
+import io.mq.core.queue.scan.QueueScans;
 import io.mq.core.queue.settle.Copier;
 import io.mq.core.queue.settle.Settler;
 import io.mq.core.session.auth.AuthorizationHeader;
@@ -248,15 +246,13 @@ class ArchitectureTest {
             DeadLetter.class,
             Dispatcher.class,
             Intake.class,
-            KeyBypasses.class,
             KeyOwners.class,
             KeyReader.class,
             Member.class,
             PartitionStalls.class,
             Poll.class,
-            PrioritySearch.class,
-            PrioritySearches.class,
             QueueContext.class,
+            QueueScans.class,
             Settler.class,
             StoredRecords.class,
             Subject.class);

@@ -86,7 +86,7 @@ public final class Queues {
         this.dispatchers = new Dispatchers(context, config);
         this.settler = new Settler(context, dispatchers::settle);
         this.operations = new QueueOperations(context, dispatchers);
-        this.maintenance = new QueueMaintenance(context, dispatchers.bypasses(), dispatchers::isLeasing);
+        this.maintenance = new QueueMaintenance(context, dispatchers.scans(), dispatchers::isLeasing);
         host.pendingAppends().setListener(dispatchers);
     }
 

@@ -11,11 +11,10 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.group.GroupSettings;
 import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.message.topic.Topic;
-import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.lease.Member.MemberCredit;
 import io.mq.core.queue.lease.Offers.Offer;
-import io.mq.core.queue.priority.PrioritySearches;
+import io.mq.core.queue.scan.QueueScans;
 import io.mq.core.storage.cache.SegmentNotCachedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,8 +50,7 @@ public final class Dispatcher {
 
     private final QueueContext context;
     private final Throttles throttles;
-    private final PrioritySearches searches;
-    private final KeyBypasses bypasses;
+    private final QueueScans scans;
     private final String group;
     private final Consumer<Member> onLeft;
     private final SerialQueueExecutor serialExecutor;
@@ -92,15 +90,13 @@ public final class Dispatcher {
     Dispatcher(
             QueueContext context,
             Throttles throttles,
-            PrioritySearches searches,
-            KeyBypasses bypasses,
+            QueueScans scans,
             String group,
             Topic topic,
             Consumer<Member> onLeft) {
         this.context = context;
         this.throttles = throttles;
-        this.searches = searches;
-        this.bypasses = bypasses;
+        this.scans = scans;
         this.group = group;
         this.topic = topic;
         this.onLeft = onLeft;
@@ -300,13 +296,13 @@ public final class Dispatcher {
             }
             if (permits.left() == 0) {
                 // The next free permit may belong to a key that only a scan can find.
-                bypasses.search(topic, toBypass);
+                scans.bypass(topic, toBypass);
                 boolean mayComeSoon = !permits.isExhausted();
                 return member -> mayComeSoon;
             }
         }
-        if (bypasses.search(topic, toBypass)) {
-            return toBypass.keySet().stream().anyMatch(bypasses::awaitsDownload)
+        if (scans.bypass(topic, toBypass)) {
+            return toBypass.keySet().stream().anyMatch(scans::bypassAwaitsDownload)
                     ? mayBeServedBy(offers).or(Member::mayAwaitRecovery)
                     : member -> true;
         }
@@ -397,7 +393,7 @@ public final class Dispatcher {
             context.state().backlog(group, topic, partition).ifPresent(backlog -> {
                 BacklogSummary summary = backlog.summary(now, retries);
                 boolean isStuck = context.host().isStuck(topic, partition);
-                if (!isStuck && bypasses.isNeeded(backlog, summary)) {
+                if (!isStuck && scans.needsBypass(backlog, summary)) {
                     toBypass.put(backlog, summary);
                 }
                 found.examine(sourceOf(backlog.id()), backlog, summary, isStuck);
@@ -421,7 +417,7 @@ public final class Dispatcher {
                         topic,
                         queue,
                         members,
-                        new LeasePlanner(context, searches, queue, members, this::wake, () -> searchLater(queue)),
+                        new LeasePlanner(context, scans, queue, members, this::wake, () -> searchLater(queue)),
                         serialExecutor));
     }
 

@@ -11,10 +11,9 @@ import io.mq.core.message.DeliveryState;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.topic.Topic;
-import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.PendingAppends;
 import io.mq.core.queue.context.QueueContext;
-import io.mq.core.queue.priority.PrioritySearches;
+import io.mq.core.queue.scan.QueueScans;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +36,7 @@ public final class Dispatchers implements PendingAppends.Listener {
     private final QueueContext context;
     private final DeliveryConfig config;
     private final Throttles throttles;
-    private final PrioritySearches searches;
-    private final KeyBypasses bypasses;
+    private final QueueScans scans;
     private final Capacity memberLimit;
     private final AtomicLong reviews = new AtomicLong();
 
@@ -57,8 +55,7 @@ public final class Dispatchers implements PendingAppends.Listener {
         this.context = context;
         this.config = config;
         this.throttles = new Throttles(context);
-        this.searches = new PrioritySearches(context);
-        this.bypasses = new KeyBypasses(context, this::changed);
+        this.scans = new QueueScans(context, this::changed);
         this.memberLimit = config.addSubscriptionLimit(
                 context.background().capacities(),
                 "queues",
@@ -84,13 +81,7 @@ public final class Dispatchers implements PendingAppends.Listener {
                         group -> new Served(
                                 group,
                                 new Dispatcher(
-                                        context,
-                                        throttles,
-                                        searches,
-                                        bypasses,
-                                        group,
-                                        topic,
-                                        left -> remove(topic.id(), left)),
+                                        context, throttles, scans, group, topic, left -> remove(topic.id(), left)),
                                 ConcurrentHashMap.newKeySet()));
         served.members.add(member);
         members++;
@@ -142,8 +133,8 @@ public final class Dispatchers implements PendingAppends.Listener {
         }
     }
 
-    public KeyBypasses bypasses() {
-        return bypasses;
+    public QueueScans scans() {
+        return scans;
     }
 
     private Stream<Served> all() {
@@ -225,8 +216,7 @@ public final class Dispatchers implements PendingAppends.Listener {
         if (reviews.incrementAndGet() % REVIEWS_PER_HOLD_CHECK == 0) {
             all().forEach(this::reportHold);
         }
-        searches.removeObsolete();
-        bypasses.removeObsolete();
+        scans.removeObsolete();
         all().forEach(served -> context.host()
                 .refusalOfStreams(served.group)
                 .ifPresentOrElse(

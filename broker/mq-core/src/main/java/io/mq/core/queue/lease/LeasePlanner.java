@@ -19,8 +19,7 @@ import io.mq.core.queue.context.PendingRecords;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.StoredRecords.Stored;
 import io.mq.core.queue.lease.Member.MemberCredit;
-import io.mq.core.queue.priority.PrioritySearch;
-import io.mq.core.queue.priority.PrioritySearches;
+import io.mq.core.queue.scan.QueueScans;
 import io.mq.core.read.ReadResult;
 import io.mq.core.storage.cache.SegmentNotCachedException;
 import java.util.ArrayList;
@@ -41,7 +40,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LeasePlanner {
     private final QueueContext context;
-    private final PrioritySearches searches;
+    private final QueueScans scans;
     private final QueueId queue;
     private final Collection<Member> members;
     private final Runnable planAgain;
@@ -60,13 +59,13 @@ final class LeasePlanner {
      */
     LeasePlanner(
             QueueContext context,
-            PrioritySearches searches,
+            QueueScans scans,
             QueueId queue,
             Collection<Member> members,
             Runnable planAgain,
             Runnable searchAgain) {
         this.context = context;
-        this.searches = searches;
+        this.scans = scans;
         this.queue = queue;
         this.members = members;
         this.planAgain = planAgain;
@@ -95,7 +94,7 @@ final class LeasePlanner {
     int highestPriority(Topic topic, Backlog backlog, BacklogSummary summary, List<MemberCredit> credits) {
         SelectionScan scan =
                 new SelectionScan(context, topic, backlog, backlog.lookahead(Admission.NONE), PendingRecords.NONE);
-        PrioritySearch.Unread unread = searches.unread(topic, backlog, summary, scan.lookahead.end());
+        QueueScans.Unread unread = scans.unread(topic, backlog, summary, scan.lookahead.end());
         List<SelectionIndex> byPriority = credits.stream()
                 .map(MemberCredit::member)
                 .filter(member -> member.request.selection().isByPriority())
@@ -117,7 +116,7 @@ final class LeasePlanner {
         }
         // A partition that may not be waited for gets no turn while others are more urgent, so its search starts here.
         if (unread.priority() > Math.max(highest, unread.awaited())) {
-            searches.of(backlog).start(topic, highest, planAgain);
+            scans.searchAbove(topic, backlog, highest);
         }
         return Math.max(highest, unread.awaited());
     }
@@ -169,7 +168,7 @@ final class LeasePlanner {
         private int[] headerDigests = {};
 
         private SelectionScan scan;
-        private PrioritySearch.Unread urgent = PrioritySearch.Unread.NONE;
+        private QueueScans.Unread urgent = QueueScans.Unread.NONE;
         private int messagesLeft;
 
         /** The lowest priority that is the best on offer for some member. The log must be searched for higher ones. */
@@ -239,7 +238,7 @@ final class LeasePlanner {
             scan.lookahead.describeArrivals(summary.next(), headerDigests);
             // Ask before the indexes advance, so that they contain whatever a finished search has admitted.
             if (competitors.keySet().stream().anyMatch(Selection::isByPriority)) {
-                urgent = searches.unread(topic, backlog, summary, scan.lookahead.end());
+                urgent = scans.unread(topic, backlog, summary, scan.lookahead.end());
             }
             List<SelectionIndex> inTurn = competitors.keySet().stream()
                     .map(indexes::get)
@@ -256,7 +255,7 @@ final class LeasePlanner {
             wantsMore = false;
             scan.lookahead.choose(this::serveAll);
             if (lowestOffered < urgent.priority()) {
-                searches.of(backlog).start(topic, lowestOffered, planAgain);
+                scans.searchAbove(topic, backlog, lowestOffered);
             }
             dropDemandsThatNeedDownload();
             context.intake().setSearching(queue, wantsMore && unread > 0);

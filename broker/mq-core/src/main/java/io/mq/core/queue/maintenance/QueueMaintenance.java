@@ -13,11 +13,11 @@ import io.mq.core.message.QueueId;
 import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.message.topic.TopicSetting;
-import io.mq.core.queue.bypass.KeyBypasses;
 import io.mq.core.queue.context.PartitionStalls;
 import io.mq.core.queue.context.PendingRecords;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.context.Subject;
+import io.mq.core.queue.scan.QueueScans;
 import io.mq.core.queue.settle.Copier;
 import io.mq.core.state.StateView;
 import io.mq.core.storage.SegmentLog;
@@ -59,7 +59,7 @@ public final class QueueMaintenance {
 
     private final QueueContext context;
     private final Copier copier;
-    private final KeyBypasses bypasses;
+    private final QueueScans scans;
     private final Predicate<QueueId> isLeasing;
     private final QueueTask timeouts;
     private final QueueTask readingAhead;
@@ -78,9 +78,9 @@ public final class QueueMaintenance {
     private Set<QueueId> openCircuits = Set.of();
 
     /** @param isLeasing tests whether a dispatcher is reading the queue. Its leases would wait for the fsync of a read-ahead. */
-    public QueueMaintenance(QueueContext context, KeyBypasses bypasses, Predicate<QueueId> isLeasing) {
+    public QueueMaintenance(QueueContext context, QueueScans scans, Predicate<QueueId> isLeasing) {
         this.context = context;
-        this.bypasses = bypasses;
+        this.scans = scans;
         this.isLeasing = isLeasing;
         this.copier = new Copier(context);
         this.timeouts = new QueueTask(context, "leases, delays and redrives do not advance");
@@ -213,8 +213,8 @@ public final class QueueMaintenance {
         if (mayAdvance && readAhead(topic, queue, summary) > 0) {
             readingAhead.start(subject, () -> admit(topic, backlog, retries));
         }
-        if (bypasses.isNeeded(backlog, summary) && context.memory().mayReadAhead() && !isExpiryHeld(topic)) {
-            bypasses.readAhead(topic, backlog);
+        if (scans.needsBypass(backlog, summary) && context.memory().mayReadAhead() && !isExpiryHeld(topic)) {
+            scans.readAhead(topic, backlog);
         }
         if (backlog.count(Status.DEAD_LETTER_PENDING) > 0) {
             deadLettering.start(subject, () -> copier.writeDeadLetters(topic, backlog));

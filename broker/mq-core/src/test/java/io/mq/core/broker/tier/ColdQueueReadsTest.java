@@ -101,26 +101,46 @@ class ColdQueueReadsTest extends ColdTopicFixture {
                 .isEqualTo(MESSAGES));
     }
 
-    @Test
-    void urgentMessageInTheStoreOvertakesTheBacklog() throws IOException {
+    /** Evicts 4,000 ordinary messages, and then some urgent ones with a segment each. */
+    private void evictUrgentBehindBacklog(int count) throws IOException {
         selection = Selection.parse("", true, false);
         RecordBatch backlog = RecordBatch.of(Collections.nCopies(4000, Records.record("ordinary message")));
         RecordBatch urgent = RecordBatch.of(
                 List.of(Records.record("x".repeat(65_000)).with(List.of(new Record.Header(Priority.HEADER, "9")))));
-        for (RecordBatch batch : List.of(backlog, urgent)) {
+        for (int i = 0; i <= count; i++) {
             broker().batchPublisher()
-                    .publish(TOPIC, OptionalInt.of(2), batch, Optional.empty())
+                    .publish(TOPIC, OptionalInt.of(2), i == 0 ? backlog : urgent, Optional.empty())
                     .join();
         }
         fixture.publish(TOPIC, 2, "x".repeat(20_000));
         evict(TOPIC);
+    }
 
+    private void awaitFirstDelivery(long offset) {
         // Releasing the messages keeps the queue from reading up to the urgent one.
         eventually(() -> {
             List<LeasedMessage> leased = receive(Duration.ofSeconds(30)).join();
             settle(leased, Action.RELEASE);
-            assertThat(leased.get(0).message().offset()).isEqualTo(4000);
+            assertThat(leased.get(0).message().offset()).isEqualTo(offset);
         });
+    }
+
+    @Test
+    void urgentMessageInTheStoreOvertakesTheBacklog() throws IOException {
+        evictUrgentBehindBacklog(1);
+
+        awaitFirstDelivery(4000);
+    }
+
+    @Test
+    void searchForUrgentMessagesPassesALostObject() throws IOException {
+        evictUrgentBehindBacklog(2);
+
+        assertThat(store.objects.keySet().removeIf(key -> key.contains(NumberedFile.name(4000, ""))))
+                .as("%s", store.objects.keySet())
+                .isTrue();
+
+        awaitFirstDelivery(4001);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.mq.core.queue.bypass;
+package io.mq.core.queue.scan;
 
 import java.util.Collection;
 

@@ -1,4 +1,4 @@
-package io.mq.core.queue.priority;
+package io.mq.core.queue.scan;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;

@@ -1,37 +1,29 @@
-package io.mq.core.queue.bypass;
+package io.mq.core.queue.scan;
 
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.BacklogSummary;
-import io.mq.core.delivery.DownloadWaits;
 import io.mq.core.message.Place;
+import io.mq.core.message.QueueId;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.Intake;
 import io.mq.core.queue.context.QueueContext;
-import io.mq.core.queue.context.StateMemory;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
 
 /**
- * Reads past the busy keys of one queue, with one {@link BypassScan} at a time. Scans alternate between advancing the
- * {@link #frontier} and refilling busy keys. The state is only a local cache, which a new scan of the log restores.
+ * Reads past the busy keys of one queue. Its {@link BypassScan}s alternate between advancing the {@link #frontier} and
+ * refilling busy keys.
  *
  * <p>Thread-safe and non-blocking.
  */
-final class KeyBypass {
-    private static final Logger LOG = System.getLogger(KeyBypass.class.getName());
+final class KeyBypass extends QueueScanner {
     private static final int EMPTY_HEAP_BYTES = 400;
-    private static final long BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
-
-    private final QueueContext context;
-    private final Backlog backlog;
-    private final Runnable onProgress;
 
     /** Invariant: every readable, unread message before this offset is in the range of its key in {@link #busy}. */
     private long frontier;
@@ -41,15 +33,11 @@ final class KeyBypass {
 
     private int seeks;
     private long chargedBytes;
-    private boolean isRunning;
     private boolean isClosed;
     private boolean wasRefill;
 
     /** Whether a worker has asked since the last scan began. Only workers justify a download. */
     private boolean isWanted;
-
-    private CompletableFuture<?> download = CompletableFuture.completedFuture(null);
-    private long backoffEndNanos;
 
     /** The first damaged offset that a scan has skipped. The scans start over when it is readable, or after a repair. */
     private OptionalLong damaged = OptionalLong.empty();
@@ -57,18 +45,15 @@ final class KeyBypass {
     private long repairs;
     private long damageCheckNanos;
 
-    KeyBypass(QueueContext context, Backlog backlog, Runnable onProgress) {
-        this.context = context;
-        this.backlog = backlog;
-        this.onProgress = onProgress;
-        this.backoffEndNanos = context.nanoTime();
-        this.damageCheckNanos = backoffEndNanos;
+    KeyBypass(QueueContext context, Backlog backlog, Consumer<QueueId> onProgress) {
+        super(context, backlog, onProgress);
+        this.damageCheckNanos = context.nanoTime();
     }
 
     /** Starts a scan if one is needed. Returns whether one is running, or waiting for a download. */
     synchronized boolean advance(Topic topic, boolean isForWorkers) {
         isWanted |= isForWorkers;
-        if (!isRunning && !isClosed && context.nanoTime() - backoffEndNanos >= 0) {
+        if (!isRunning() && !isClosed && !isBackingOff()) {
             forgetOutdated();
             if (damaged.isPresent() && context.nanoTime() - damageCheckNanos >= 0) {
                 checkDamage(topic, placeOf(damaged.getAsLong()));
@@ -76,16 +61,23 @@ final class KeyBypass {
                 scanNext(topic);
             }
         }
-        return isRunning || !download.isDone();
+        return isRunning() || isDownloading();
+    }
+
+    @Override
+    void resume(Topic topic) {
+        if (context.isStored(backlog)) {
+            advance(topic, false);
+        }
     }
 
     synchronized boolean awaitsDownload() {
-        return !isRunning && !download.isDone();
+        return !isRunning() && isDownloading();
     }
 
     /** Frees the memory if the queue no longer needs a bypass. */
     synchronized boolean tryClose() {
-        if (isRunning) {
+        if (isRunning()) {
             return false;
         }
         forgetOutdated();
@@ -146,25 +138,24 @@ final class KeyBypass {
         if (capacity <= 0 || !isNeeded(summary)) {
             return;
         }
-        boolean mayDownload = isWanted && download.isDone();
+        boolean mayDownload = isWanted && !isDownloading();
         LongPredicate mayRead = offset -> mayDownload || !context.records().isEvicted(placeOf(offset));
         boolean canAdvance = context.intake().unread(backlog.id(), frontier) > 0 && !isFull() && mayRead.test(frontier);
         boolean refills = !(canAdvance && wasRefill) && hasDrainedKey(mayRead);
         if (!canAdvance && !refills) {
             return;
         }
-        StateMemory.Claim claim = context.memory().claim();
-        int count = claim.addMessages(summary, capacity);
-        if (count == 0) {
-            return;
-        }
         int room = context.intake().roomForBlocked(summary);
-        ScanPlan plan = refills
-                ? new RefillPlan(backlog.bypass(), keysWhere(mayRead), room, count)
-                : new FrontierPlan(backlog.bypass(), busy, frontier, room);
-        wasRefill = refills;
-        isWanted = false;
-        run(topic, plan, new BypassScan(context, topic, backlog, plan, count, mayDownload), claim);
+        IntFunction<BypassScan> create = count -> {
+            ScanPlan plan = refills
+                    ? new RefillPlan(backlog.bypass(), keysWhere(mayRead), room, count)
+                    : new FrontierPlan(backlog.bypass(), busy, frontier, room);
+            return new BypassScan(this, topic, seeks, count, plan, mayDownload);
+        };
+        if (tryScan(topic, summary, capacity, create, (scan, hasSucceeded) -> finished(topic, scan, hasSucceeded))) {
+            wasRefill = refills;
+            isWanted = false;
+        }
     }
 
     private boolean hasDrainedKey(LongPredicate mayRead) {
@@ -178,56 +169,22 @@ final class KeyBypass {
                 .toList();
     }
 
-    private void run(Topic topic, ScanPlan plan, BypassScan scan, StateMemory.Claim claim) {
-        isRunning = true;
-        var unused = CompletableFuture.completedFuture(seeks)
-                .thenComposeAsync(scan::run, context::scan)
-                .whenCompleteAsync(
-                        (isApplied, failure) -> {
-                            // A closed claim counts until the next measurement, so many small scans would use up the
-                            // budget.
-                            claim.removeMessages(scan.unusedCount());
-                            claim.close();
-                            finish(topic, failure, failure == null && isApplied ? () -> record(plan, scan) : () -> {});
-                        },
-                        context::scan);
-    }
-
-    private void record(ScanPlan plan, BypassScan scan) {
-        plan.changes(scan.position()).forEach(key -> busy.put(key.digest(), key));
-        if (plan instanceof FrontierPlan) {
-            frontier = scan.position();
+    private void finished(Topic topic, BypassScan scan, boolean hasSucceeded) {
+        if (hasSucceeded) {
+            scan.plan.changes(scan.position).forEach(key -> busy.put(key.digest(), key));
+            frontier = scan.plan instanceof FrontierPlan ? scan.position : frontier;
+            damaged = damaged.isPresent() ? damaged : scan.firstDamaged;
         }
-        damaged = damaged.isPresent() ? damaged : scan.firstDamaged();
-        if (scan.findDownload().isPresent()) {
-            download = DownloadWaits.untilNextAttempt(scan.findDownload().get());
-            var unused = download.whenComplete((done, failure) -> onProgress.run());
-        }
+        resume(topic);
     }
 
     private void checkDamage(Topic topic, Place place) {
-        isRunning = true;
-        var unused = CompletableFuture.completedFuture(place)
-                .thenApplyAsync(context.records()::isDamaged, context::scan)
-                .whenComplete((isDamaged, failure) -> finish(topic, failure, () -> {
-                    damageCheckNanos = context.nanoTime() + BACKOFF_NANOS;
-                    if (failure == null && !isDamaged) {
-                        startOver();
-                    }
-                }));
-    }
-
-    private void finish(Topic topic, Throwable failure, Runnable update) {
-        synchronized (this) {
-            isRunning = false;
-            update.run();
-            if (failure != null) {
-                LOG.log(Level.DEBUG, "A scan past busy keys failed, and will be repeated", failure);
-                backoffEndNanos = context.nanoTime() + BACKOFF_NANOS;
-            } else if (context.isStored(backlog)) {
-                advance(topic, false);
+        run(CompletableFuture.supplyAsync(() -> !context.records().isDamaged(place), context::scan), isReadable -> {
+            damageCheckNanos = context.nanoTime() + BACKOFF_NANOS;
+            if (isReadable) {
+                startOver();
             }
-        }
-        onProgress.run();
+            resume(topic);
+        });
     }
 }

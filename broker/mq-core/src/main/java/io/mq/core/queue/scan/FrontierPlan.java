@@ -1,4 +1,4 @@
-package io.mq.core.queue.bypass;
+package io.mq.core.queue.scan;
 
 import io.mq.core.backlog.BacklogBypass;
 import io.mq.core.queue.context.KeyReader;

@@ -1,4 +1,4 @@
-package io.mq.core.queue.bypass;
+package io.mq.core.queue.scan;
 
 /** A key whose messages a scan has left in the log. Those messages lie between the two offsets. */
 record BusyKey(long digest, long fromInclusive, long toExclusive) {
