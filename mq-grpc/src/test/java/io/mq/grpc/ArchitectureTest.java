@@ -30,6 +30,9 @@ class ArchitectureTest {
     static final ArchRule nothingChangesTheJvm = SharedRules.NOTHING_CHANGES_THE_JVM;
 
     @ArchTest
+    static final ArchRule oldDataIsReadAtTheEdge = SharedRules.OLD_DATA_IS_READ_AT_THE_EDGE;
+
+    @ArchTest
     static final ArchRule doesNotDependOnTheEjbOrRestModules = noClasses()
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.mq.ejb..", "io.mq.cluster..", "io.mq.web..", "jakarta.ws.rs.."))

@@ -23,6 +23,9 @@ class ArchitectureTest {
     static final ArchRule nothingChangesTheJvm = SharedRules.NOTHING_CHANGES_THE_JVM;
 
     @ArchTest
+    static final ArchRule oldDataIsReadAtTheEdge = SharedRules.OLD_DATA_IS_READ_AT_THE_EDGE;
+
+    @ArchTest
     static final ArchRule packagesHaveNoCycles =
             slices().matching("io.mq.(**)").should().beFreeOfCycles();
 

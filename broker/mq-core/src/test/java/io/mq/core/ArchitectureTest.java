@@ -18,6 +18,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import io.mq.core.command.Command;
 import io.mq.core.command.Tagged;
 import io.mq.core.config.ConfigFile;
+import io.mq.core.message.Packer;
 import io.mq.core.queue.context.DamageReport;
 import io.mq.core.queue.context.DamagedRecords;
 import io.mq.core.queue.context.DeadLetter;
@@ -38,6 +39,7 @@ import io.mq.core.session.auth.AuthorizationHeader;
 import io.mq.core.session.auth.PasswordChecks;
 import io.mq.core.session.auth.VerifiedHeaderCache;
 import io.mq.core.session.quota.Accounts;
+import io.mq.core.state.legacy.OldImages;
 import io.mq.core.state.part.StateMachineOnly;
 import io.mq.core.storage.cache.CacheEntry;
 import io.mq.core.storage.cache.LogTail;
@@ -45,6 +47,10 @@ import io.mq.core.storage.cache.TailCache;
 import io.mq.core.storage.segment.BatchScanner;
 import io.mq.core.storage.segment.LogSegment;
 import io.mq.core.storage.segment.SegmentIndexes;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.time.Clock;
@@ -332,6 +338,25 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule nothingChangesTheJvm = SharedRules.NOTHING_CHANGES_THE_JVM;
+
+    @ArchTest
+    static final ArchRule oldDataIsReadAtTheEdge = SharedRules.OLD_DATA_IS_READ_AT_THE_EDGE;
+
+    /** {@link OldImages} is exempt, because a node of the previous release needs its image during a rolling upgrade. */
+    @ArchTest
+    static final ArchRule oldFormatsAreNotWritten = noClasses()
+            .that()
+            .resideInAPackage("..legacy..")
+            .and()
+            .doNotBelongToAnyOf(OldImages.class)
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(Packer.class, DataOutput.class, DataOutputStream.class, OutputStream.class)
+            .orShould()
+            .callMethodWhere(DescribedPredicate.describe(
+                    "a buffer is written",
+                    call -> call.getTargetOwner().isEquivalentTo(ByteBuffer.class)
+                            && call.getName().startsWith("put")));
 
     @ArchTest
     static final ArchRule unseededRandomIsNotUsed = noClasses().should().callConstructor(Random.class);

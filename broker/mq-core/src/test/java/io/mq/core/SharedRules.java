@@ -55,6 +55,20 @@ public final class SharedRules {
             .callMethodWhere(describe("the call creates the error of a limit", SharedRules::createsLimitError))
             .because("a limit that clients can fill must be a Capacity, which shows in health");
 
+    /** The classes that decode stored data, and pass what has an old format to a package named {@code legacy}. */
+    private static final String LEGACY_ENTRY_POINTS =
+            ".*\\.(CommandCodec|SettingRows|StateImageCodec|DerbyCheckpointStore|DerbySalvage|PlaintextEraser)(\\$.*)?";
+
+    public static final ArchRule OLD_DATA_IS_READ_AT_THE_EDGE = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.mq..legacy..")
+            .and()
+            .haveNameNotMatching(LEGACY_ENTRY_POINTS)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.mq..legacy..")
+            .because("the rest of the broker should know only the current formats");
+
     private SharedRules() {}
 
     private static boolean createsLimitError(JavaMethodCall call) {

@@ -334,15 +334,14 @@ final class LargestCommands {
                 new CreateTopicCommand(name(), 1, DELETING, SEGMENT_BYTES_MAX, NOW),
                 new AlterTopicCommand(2, 0, DELETING),
                 new PutTopicCommand(spreadTopic(15, DELETING)),
-                new CreateTopicCommand(name(), 1, WITH_LIFETIME, SEGMENT_BYTES_MAX, NOW, 1, true),
-                new AlterTopicCommand(
-                        2, 0, DELETING.with(TopicSetting.DESTINATION, "queue://" + "€".repeat(249)), true),
-                new PutTopicCommand(spreadTopic(16, WITH_LIFETIME), true, true),
+                new CreateTopicCommand(name(), 1, WITH_LIFETIME, SEGMENT_BYTES_MAX, NOW, 1),
+                new AlterTopicCommand(2, 0, DELETING.with(TopicSetting.DESTINATION, "queue://" + "€".repeat(249))),
+                new PutTopicCommand(spreadTopic(16, WITH_LIFETIME)),
                 new DeleteSettledCommand(PARTITION, Long.MAX_VALUE),
                 new DeleteSettledCommand(PARTITION, Long.MAX_VALUE, List.of(new Skip("g".repeat(249), Long.MAX_VALUE))),
                 new TrimCommand(PARTITION, Long.MAX_VALUE, MILLIS),
                 new PutTopicCommand(spreadTopic(11, CONFIG)),
-                new PutTopicCommand(spreadTopic(12, CONFIG), true),
+                new PutTopicCommand(spreadTopic(12, CONFIG)),
                 new PutTopicCommand(spreadTopic(13, WITH_LIFETIME)),
                 new AppendCommand(PARTITION, batch(MESSAGES)));
     }
@@ -351,7 +350,7 @@ final class LargestCommands {
         TopicConfig compacted = TopicConfig.DEFAULTS.with(TopicSetting.CLEANUP_POLICY, CleanupPolicy.COMPACT);
         Topic topic = new Topic(30, name(), 1, compacted, SEGMENT_BYTES_MAX, NOW);
         add(
-                new PutTopicCommand(topic, true, true),
+                new PutTopicCommand(topic),
                 new AppendCommand(topic.partition(0), batch(1)),
                 new AllowCompactionCommand(topic.partition(0), Long.MAX_VALUE),
                 new AdvanceHorizonCommand(topic.partition(0), Long.MAX_VALUE, MILLIS));
@@ -428,8 +427,7 @@ final class LargestCommands {
                         "tagged",
                         Optional.empty(),
                         CommandSamples.GROUP_SETTINGS.withFilter(settings.filter()),
-                        MILLIS,
-                        true),
+                        MILLIS),
                 new ConfigureGroupCommand(
                         "limited",
                         Optional.empty(),

@@ -44,20 +44,14 @@ class LargestCommandsTest {
 
     private static final JournalConfig JOURNAL = new JournalConfig(9 << 20, 1 << 20, 9 << 20, 32 << 10, 0);
 
-    /**
-     * The command types that no caller submits: old layouts that are only read, and the type that the journal uses
-     * internally for a large append.
-     */
-    private static final Set<CommandType> NEVER_SUBMITTED =
-            Set.of(CommandType.CREATE_TOPIC_1, CommandType.ALTER_TOPIC_1, CommandType.PLACED_APPEND);
-
     @TempDir
     private Path directory;
 
     @Test
     void everyTypeOfCommandIsCovered() {
         Set<String> missing = CommandVariant.allNames().collect(Collectors.toCollection(TreeSet::new));
-        NEVER_SUBMITTED.forEach(type -> missing.remove(type.name()));
+        // No caller submits this type. The journal writes it for a large append.
+        missing.remove(CommandType.PLACED_APPEND.name());
         LargestCommands.of(new Random(1)).forEach(command -> missing.remove(CommandVariant.nameOf(command)));
 
         assertThat(missing).as("types without an example in LargestCommands").isEmpty();

@@ -12,7 +12,6 @@ import io.mq.core.checkpoint.StateImageCodec;
 import io.mq.core.command.CommandSamples;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.ScheduleCommandMix;
-import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.command.kafka.MembershipRecord;
 import io.mq.core.command.store.CommitSnapshotCommand;
 import io.mq.core.command.transaction.TransactionStatus;
@@ -146,12 +145,10 @@ class StoredTablesTest {
                 row(Generations.LATEST, group, 3L),
                 row(Placements.BY_TOPIC, 1, topic.placement()),
                 row(GroupRecords.GROUPS, "g", new GroupRecord("g", GroupRecord.Kind.LOG, TIME)),
-                row(
-                        GroupRecords.SETTINGS,
-                        "g",
-                        new StoredGroupSettings(GroupSettings.DEFAULTS.asQueue().withFilter("a = 1"), false)),
-                row(GroupRecords.SETTINGS, "g", new StoredGroupSettings(CommandSamples.GROUP_SETTINGS, false)),
-                row(GroupRecords.SETTINGS, "g", new StoredGroupSettings(CommandSamples.GROUP_SETTINGS, true)),
+                row(GroupRecords.SETTINGS, "g", GroupSettings.DEFAULTS.asQueue().withFilter("a = 1")),
+                // Twice, because earlier releases stored these settings in two layouts.
+                row(GroupRecords.SETTINGS, "g", CommandSamples.GROUP_SETTINGS),
+                row(GroupRecords.SETTINGS, "g", CommandSamples.GROUP_SETTINGS),
                 row(
                         Catalog.LIFETIMES,
                         1,

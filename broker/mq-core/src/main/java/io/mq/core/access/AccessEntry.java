@@ -113,11 +113,6 @@ public record AccessEntry(Key key, Map<String, String> fields) {
         return new AccessEntry(key, all);
     }
 
-    /** Returns whether this is a secret or has a SCRAM verifier, which both require feature level 10. */
-    public boolean isForScram() {
-        return key.type() == Type.SECRET || fields.containsKey(User.SCRAM);
-    }
-
     /** Returns the estimated heap size of this entry in the {@link AccessPolicy}. */
     public long heapBytes() {
         long bytes = ENTRY_HEAP_BYTES + 2L * key.name().length();

@@ -37,14 +37,6 @@ public record AccessRule(boolean allows, Subject subject, Permission permission)
                         permission.toString()));
     }
 
-    /** Returns whether the entry is a rule about {@code alter} on groups, which mq 0.5.0 cannot parse. */
-    public static boolean altersGroups(AccessEntry entry) {
-        String permission = entry.fields().get(PERMISSION);
-        return entry.key().type() == AccessEntry.Type.RULE
-                && permission != null
-                && Permission.parse(permission).altersGroups();
-    }
-
     public boolean isAboutAdministering() {
         return permission.covers(Operation.ADMINISTER, Resource.Kind.CLUSTER, Resource.CLUSTER.name());
     }

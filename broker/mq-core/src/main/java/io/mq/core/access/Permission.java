@@ -141,7 +141,7 @@ public record Permission(
         return isName(pattern);
     }
 
-    boolean altersGroups() {
+    private boolean altersGroups() {
         return kind == Resource.Kind.GROUP && operations.contains(Operation.ALTER);
     }
 

@@ -250,7 +250,7 @@ final class CatalogRepair {
     private static void put(Collection<Topic> topics, ShardDraft shard, ShardState state) {
         topics.stream()
                 .filter(topic -> shard.number() == 0 || topic.shards() > 1)
-                .forEach(topic -> ShardDraft.apply(state, new PutTopicCommand(topic, true)));
+                .forEach(topic -> ShardDraft.apply(state, new PutTopicCommand(topic)));
     }
 
     private void update(ShardDraft shard) throws IOException {

@@ -83,8 +83,8 @@ final class JournaledBatches {
     /** Returns the batches that the command declares, unless the outcome of a transaction decides. */
     private List<CarriedBatch> declaredBy(Command<?> command, boolean isApplied) {
         return switch (command.type()) {
-            case TRANSACT, TRANSACT_WITH_IDS -> transact((TransactCommand) command, isApplied);
-            case PREPARE, PREPARE_WITH_IDS -> prepare((PrepareCommand) command, isApplied);
+            case TRANSACT -> transact((TransactCommand) command, isApplied);
+            case PREPARE -> prepare((PrepareCommand) command, isApplied);
             case DECIDE -> decide((DecideCommand) command);
             case ENCRYPT_PREPARED -> encrypt((EncryptPreparedCommand) command);
             case ABORT -> abort((AbortCommand) command);

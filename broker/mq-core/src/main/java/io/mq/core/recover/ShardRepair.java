@@ -246,8 +246,7 @@ final class ShardRepair {
                         .add(
                                 found.batch(),
                                 isApplied,
-                                command.type() == CommandType.TRANSACT
-                                        || command.type() == CommandType.TRANSACT_WITH_IDS,
+                                command.type() == CommandType.TRANSACT,
                                 shard.producerOutcomes().findOffset(index, command),
                                 shard.producerOutcomes()
                                         .opensBefore(index, found.batch().producerId()))));

@@ -237,7 +237,7 @@ final class StrandedCommands {
                 .map(log -> Math.min(offset, log.state().end() - log.fromJournal()));
     }
 
-    /** Uses the oldest layout, because the command that raised the feature level may be lost. */
+    /** Expects the present settings, because the command that stored the expected ones may be lost. */
     private void configure(ConfigureGroupCommand configure) {
         apply(new ConfigureGroupCommand(
                 configure.group(), state.groups().settings(configure.group()), configure.settings(), configure.now()));

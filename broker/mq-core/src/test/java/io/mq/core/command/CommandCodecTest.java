@@ -21,6 +21,7 @@ import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
 import io.mq.core.command.group.SeekCommand;
 import io.mq.core.command.group.SeekCommand.Target;
+import io.mq.core.command.legacy.LegacyCommands;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.PlacedAppendCommand;
@@ -70,7 +71,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class CommandCodecTest {
@@ -98,11 +98,8 @@ class CommandCodecTest {
                 new AssignPartitionCommand("group", PARTITION, 1L << 50),
                 new PutGroupRecordCommand(new GroupRecord("group", GroupRecord.Kind.LOG, TIME)),
                 new DeleteGroupRecordCommand("group", TIME),
-                new PutTopicCommand(
-                        new Topic(9, "orders", 2, FULL_CONFIG, 4096, TIME, 3)
-                                .with(new Placement(
-                                        List.of(List.of(new Placement.Part(0, 2), new Placement.Part(70, 1))))),
-                        true),
+                new PutTopicCommand(new Topic(9, "orders", 2, FULL_CONFIG, 4096, TIME, 3)
+                        .with(new Placement(List.of(List.of(new Placement.Part(0, 2), new Placement.Part(70, 1)))))),
                 new CommitOffsetCommand("g", new PartitionId(Integer.MAX_VALUE, 0), Long.MAX_VALUE, "", Instant.EPOCH),
                 new CommitOffsetCommand("g", PARTITION, -1, "日本 😀 \0", Instant.ofEpochMilli(-1)),
                 new CreateTopicCommand("orders", 3, TopicConfig.DEFAULTS, 4096, TIME),
@@ -170,9 +167,10 @@ class CommandCodecTest {
     }
 
     @Test
-    void deadlineAndOutageOfALeaseCommandAreStoredAndNeedLevel10() {
-        for (CommandType type : List.of(CommandType.LEASE, CommandType.LEASE_CHOSEN)) {
-            LeaseCommand plain = (LeaseCommand) CommandSamples.of(type);
+    void deadlineAndOutageOfALeaseCommandAreStored() {
+        for (Command<?> sample :
+                List.of(CommandSamples.of(CommandType.LEASE), CommandSamples.of(CommandVariant.LEASE_CHOSEN))) {
+            LeaseCommand plain = (LeaseCommand) sample;
             var limited = new LeaseCommand.LeaseDemand(new LeaseCommand.Lease(1, 2, "w", 3, 4), 1, 1, 0, true, true)
                     .of(plain.demands().get(0).choices());
             for (LeaseCommand command : List.of(
@@ -180,8 +178,7 @@ class CommandCodecTest {
                     new LeaseCommand(plain.queue(), 5, plain.retries(), plain.admission(), plain.demands(), 4))) {
                 Unpacker in = new Unpacker(Packer.pack(command::pack));
 
-                assertThat(type == CommandType.LEASE ? LeaseCommand.unpack(in) : LeaseCommand.unpackWithChoices(in))
-                        .isEqualTo(command);
+                assertThat(LeaseCommand.unpack(in)).isEqualTo(command);
                 assertThat(command.requiredLevel()).isEqualTo(FeatureLevels.RELEASE_0_6);
             }
         }
@@ -194,26 +191,27 @@ class CommandCodecTest {
         }
     }
 
-    /** A released node stops at a command that it does not know. Add a line for each release, and change none. */
-    @ParameterizedTest
-    @CsvSource({
-        "1, 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19",
-        "2, ''",
-        "3, 20 21 30 31 32 33",
-        "4, 40 41",
-        "5, 42 43 44",
-        "6, 50 51 52 53 54 55 56 57 58 60 61 62",
-        "7, ''",
-        "8, 22 70 71 72 75 76 77 80 85 90 91 92 93 94 95 96 100 101 105 106 107 108 109 110 111 112 113 114",
-        "9, 63 64 65 66 67 68 115 116 117 120 121 122 123 125 126",
-        "10, 34 35 36 37 38 45 46 47 49 69 103"
-    })
-    void releasedFeatureLevelsAreClosed(int level, String numbers) {
-        assertThat(Stream.of(CommandType.values())
-                        .filter(type -> type.level() == level)
-                        .map(type -> Integer.toString(type.number())))
-                .as("commands of the released level %d; a new command needs an unreleased level", level)
-                .containsExactlyInAnyOrder(numbers.isEmpty() ? new String[0] : numbers.split(" "));
+    /** A released node stops at a command that it does not know. Add the numbers of each release, and change none. */
+    @Test
+    void releasedFeatureLevelsAreClosed() {
+        String released = String.join(
+                " ",
+                "1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19",
+                "20 21 30 31 32 33",
+                "40 41",
+                "42 43 44",
+                "50 51 52 53 54 55 56 57 58 60 61 62",
+                "22 70 71 72 75 76 77 80 85 90 91 92 93 94 95 96 100 101 105 106 107 108 109 110 111 112 113 114",
+                "63 64 65 66 67 68 115 116 117 120 121 122 123 125 126",
+                "34 35 36 37 38 45 46 47 49 69 103");
+        Stream<Integer> written = Stream.of(CommandType.values())
+                .filter(type -> type.level() <= FeatureLevels.RELEASE_0_6)
+                .map(CommandType::number);
+
+        assertThat(Stream.concat(written, LegacyCommands.READERS.keySet().stream())
+                        .map(String::valueOf))
+                .as("commands of the released levels; a new command needs an unreleased level")
+                .containsExactlyInAnyOrder(released.split(" "));
     }
 
     @Test
@@ -245,15 +243,6 @@ class CommandCodecTest {
                 "29 01000000 67 07000000 02000000 2a00000000000000 01000000 6e 0100000000000000 0300000000000000");
         assertBytes(new AssignPartitionCommand("g", PARTITION, 3), "28 01000000 67 07000000 02000000 0300000000000000");
         assertBytes(
-                new CreateTopicCommand("t", 3, FULL_CONFIG, 4096, Instant.ofEpochMilli(2)),
-                "0c 01000000 74 03000000 00840c2400000000 0000000000010000 00001000 02 00100000 0200000000000000");
-        assertBytes(
-                new CreateTopicCommand("t", 3, FULL_CONFIG, 4096, Instant.ofEpochMilli(2), 5),
-                "0e 01000000 74 03000000 00840c2400000000 0000000000010000 00001000 02 00100000 0200000000000000 05000000");
-        assertBytes(
-                new PutTopicCommand(new Topic(9, "t", 3, FULL_CONFIG, 4096, Instant.ofEpochMilli(2), 5)),
-                "0f 09000000 01000000 74 03000000 00840c2400000000 0000000000010000 00001000 02 00100000 0200000000000000 05000000");
-        assertBytes(
                 new AdoptProducerCommand(258, 3, 7, Instant.ofEpochMilli(1)),
                 "10 0201000000000000 03000000 07000000 0100000000000000");
         assertBytes(new BarrierCommand(), "11");
@@ -275,16 +264,6 @@ class CommandCodecTest {
                 new AddTopicKeyCommand(new TopicKey(7, 258, 3, new byte[] {5, 6})),
                 "1f 07000000 0201000000000000 0300000000000000 02000000 0506");
         assertBytes(new UseMasterKeyCommand(258), "20 0201000000000000");
-        assertBytes(
-                new AlterTopicCommand(7, 5, TopicConfig.DEFAULTS),
-                "0d 07000000 05000000 0000000000000000 0000000000000000 00000000 00");
-        assertBytes(
-                new AlterTopicCommand(
-                        7,
-                        5,
-                        new TopicConfig(
-                                Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.of(false))),
-                "0d 07000000 05000000 0000000000000000 0000000000000000 00000000 01");
         assertBytes(new DeleteTopicCommand(7), "05 07000000");
         assertBytes(new DeleteGroupCommand("g"), "06 01000000 67");
         assertBytes(
@@ -315,7 +294,7 @@ class CommandCodecTest {
         return HexFormat.of().parseHex(hex.replace(" ", ""));
     }
 
-    /** Versions that predate {@code validate_compressed} wrote these layouts. */
+    /** Versions up to 0.4.0 wrote these layouts. */
     @Test
     void decodesLegacyTopicCommands() {
         TopicConfig config = new TopicConfig(
@@ -331,6 +310,25 @@ class CommandCodecTest {
         assertReads(
                 "04 07000000 05000000 0000000000000000 0000000000000000 00000000",
                 new AlterTopicCommand(7, 5, TopicConfig.DEFAULTS));
+        assertReads(
+                "0c 01000000 74 03000000 00840c2400000000 0000000000010000 00001000 02 00100000 0200000000000000",
+                new CreateTopicCommand("t", 3, FULL_CONFIG, 4096, Instant.ofEpochMilli(2)));
+        assertReads(
+                "0e 01000000 74 03000000 00840c2400000000 0000000000010000 00001000 02 00100000 0200000000000000 05000000",
+                new CreateTopicCommand("t", 3, FULL_CONFIG, 4096, Instant.ofEpochMilli(2), 5));
+        assertReads(
+                "0f 09000000 01000000 74 03000000 00840c2400000000 0000000000010000 00001000 02 00100000 0200000000000000 05000000",
+                new PutTopicCommand(new Topic(9, "t", 3, FULL_CONFIG, 4096, Instant.ofEpochMilli(2), 5)));
+        assertReads(
+                "0d 07000000 05000000 0000000000000000 0000000000000000 00000000 00",
+                new AlterTopicCommand(7, 5, TopicConfig.DEFAULTS));
+        assertReads(
+                "0d 07000000 05000000 0000000000000000 0000000000000000 00000000 01",
+                new AlterTopicCommand(
+                        7,
+                        5,
+                        new TopicConfig(
+                                Optional.empty(), OptionalLong.empty(), OptionalInt.empty(), Optional.of(false))));
     }
 
     private static void assertReads(String hex, Command<?> command) {

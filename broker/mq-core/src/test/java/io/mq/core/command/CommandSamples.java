@@ -163,33 +163,15 @@ public final class CommandSamples {
     static Command<?> of(CommandType type) {
         return switch (type) {
             case APPEND -> new AppendCommand(PARTITION, BATCH);
-            case ENCRYPTED_APPEND -> new AppendCommand(PARTITION, batchWithAllFlags());
             case PLACED_APPEND -> PlacedAppendCommand.of(new AppendCommand(PARTITION, BATCH));
             case ADVANCE_LOG_START -> new AdvanceLogStartCommand(PARTITION, 3);
             case DELETE_SETTLED -> new DeleteSettledCommand(PARTITION, 3);
-            case DELETE_FILTERED -> new DeleteSettledCommand(PARTITION, 3, List.of(new Skip("g", 1)));
             case ALLOW_COMPACTION -> new AllowCompactionCommand(PARTITION, 3);
             case ADVANCE_HORIZON -> new AdvanceHorizonCommand(PARTITION, 3, NOW);
             case TRIM -> new TrimCommand(PARTITION, 3, NOW);
-            case CREATE_TOPIC_1 -> create(FIRST, 1);
-            case CREATE_TOPIC -> create(BASIC, 1);
-            case CREATE_TOPIC_IN_SHARDS -> create(BASIC, 2);
-            case CREATE_TOPIC_WITH_LIFETIME -> create(EXPIRING, 1);
-            case CREATE_TIERED_TOPIC -> create(TIERED, 2);
-            case CREATE_TOPIC_WITH_DELETE_SETTLED -> create(DELETING, 2);
-            case ALTER_TOPIC_1 -> new AlterTopicCommand(7, 5, FIRST);
-            case ALTER_TOPIC -> new AlterTopicCommand(7, 5, BASIC);
-            case ALTER_TOPIC_WITH_LIFETIME -> new AlterTopicCommand(7, 5, EXPIRING);
-            case ALTER_TIERED_TOPIC -> new AlterTopicCommand(7, 5, TIERED);
-            case ALTER_TOPIC_WITH_DELETE_SETTLED -> new AlterTopicCommand(7, 5, DELETING);
-            case PUT_TOPIC -> new PutTopicCommand(new Topic(9, "t", 2, BASIC, 4096, TIME, 3));
-            case PUT_PLACED_TOPIC -> put(BASIC);
-            case PUT_TOPIC_WITH_LIFETIME -> put(EXPIRING);
-            case PUT_TIERED_TOPIC -> put(TIERED);
-            case PUT_TOPIC_WITH_DELETE_SETTLED -> put(DELETING);
-            case CREATE_TAGGED_TOPIC -> new CreateTopicCommand("t", 3, TIERED.plus(DELETING), 4096, TIME, 2, true);
-            case ALTER_TAGGED_TOPIC -> new AlterTopicCommand(7, 5, TopicConfig.DEFAULTS, true);
-            case PUT_TAGGED_TOPIC -> new PutTopicCommand(put(BASIC).topic(), true, true);
+            case CREATE_TOPIC -> new CreateTopicCommand("t", 3, TIERED.plus(DELETING), 4096, TIME, 2);
+            case ALTER_TOPIC -> new AlterTopicCommand(7, 5, TopicConfig.DEFAULTS);
+            case PUT_TOPIC -> new PutTopicCommand(put(BASIC).topic());
             case DELETE_TOPIC -> new DeleteTopicCommand(7);
             case MIRROR_TOPIC -> new MirrorTopicCommand(7, NOW);
             case COMMIT_OFFSET -> new CommitOffsetCommand("g", PARTITION, 3, "ü", TIME);
@@ -226,8 +208,6 @@ public final class CommandSamples {
             case DELETE_FENCED_GROUP -> new DeleteFencedGroupCommand("g", 3);
             case PUT_GROUP_RECORD -> new PutGroupRecordCommand(new GroupRecord("g", GroupRecord.Kind.LOG, TIME));
             case DELETE_GROUP_RECORD -> new DeleteGroupRecordCommand("g", TIME);
-            case CONFIGURE_GROUP -> configure("a = 1");
-            case CONFIGURE_STRICT_GROUP -> configure("jms:a = 1");
             case OPEN_PRODUCER -> new OpenProducerCommand(3, 7, TIME);
             case OPEN_PRODUCER_AFTER -> new OpenProducerCommand(3, 7, TIME, OptionalInt.of(4));
             case ADOPT_PRODUCER -> new AdoptProducerCommand(3, 4, 7, TIME);
@@ -236,7 +216,6 @@ public final class CommandSamples {
             case PADDING -> new PaddingCommand();
             case RAISE_LEVEL -> new RaiseLevelCommand(3);
             case PUT_ACCESS_ENTRY -> putRule("x");
-            case PUT_LARGE_ACCESS_ENTRY -> putRule("x".repeat(32_000));
             case EDIT_ACCESS_ENTRY ->
                 EditAccessEntryCommand.alter(
                                 new AccessEntry(new AccessEntry.Key(AccessEntry.Type.USER, "u"), Map.of("a", "x")),
@@ -250,7 +229,6 @@ public final class CommandSamples {
             case ADD_TOPIC_KEY -> new AddTopicKeyCommand(new TopicKey(7, 3, 4, new byte[] {5, 6}));
             case USE_MASTER_KEY -> new UseMasterKeyCommand(3);
             case LEASE -> lease(List.of());
-            case LEASE_CHOSEN -> lease(List.of(new LeaseCommand.Choice(16, 15)));
             case SETTLE ->
                 new SettleCommand(
                         QUEUE,
@@ -275,24 +253,8 @@ public final class CommandSamples {
             case RESTORE_QUEUE -> QueueCommandMix.restore(QUEUE, NOW, 3, RestoreQueueCommand.State.DEAD);
             case APPEND_ONCE -> new AppendOnceCommand(WITH_ID);
             case EXPIRE_DEDUPLICATION_IDS -> new ExpireIdsCommand(NOW);
-            case TRANSACT_WITH_IDS ->
-                new TransactCommand(
-                        HEADER, NOW, PARTS.withBatches(List.of(PARTS.batches().get(0), WITH_ID)));
-            case PREPARE_WITH_IDS -> new PrepareCommand(HEADER, NOW, PARTS.withBatches(List.of(WITH_ID)));
-            case CONFIGURE_LIMITED_GROUP ->
-                new ConfigureGroupCommand(
-                        "g",
-                        Optional.of(
-                                GroupSettings.DEFAULTS.withPause(Optional.of(new GroupPause(TIME, Optional.empty())))),
-                        GroupSettings.DEFAULTS
-                                .asQueue()
-                                .withLimits(new DeliveryLimits(
-                                        0.5,
-                                        3,
-                                        Optional.of(GroupPause.starting(NOW, Optional.of(Duration.ofMinutes(1)))))),
-                        NOW);
-            case CONFIGURE_TAGGED_GROUP ->
-                new ConfigureGroupCommand("g", Optional.of(GroupSettings.DEFAULTS), GROUP_SETTINGS, NOW, true);
+            case CONFIGURE_GROUP ->
+                new ConfigureGroupCommand("g", Optional.of(GroupSettings.DEFAULTS), GROUP_SETTINGS, NOW);
             case SCHEDULE -> new ScheduleCommand(SIDE, NOW, BATCH);
             case STORE_DUE_TIMES -> new StoreDueTimesCommand(SIDE, 3, BATCH);
             case UNSCHEDULE ->
@@ -322,10 +284,63 @@ public final class CommandSamples {
 
     static Command<?> of(CommandVariant variant) {
         return switch (variant) {
+            case ENCRYPTED_APPEND -> new AppendCommand(PARTITION, batchWithAllFlags());
+            case DELETE_FILTERED -> new DeleteSettledCommand(PARTITION, 3, List.of(new Skip("g", 1)));
+            case PUT_LARGE_ACCESS_ENTRY -> putRule("x".repeat(32_000));
+            case LEASE_CHOSEN -> lease(List.of(new LeaseCommand.Choice(16, 15)));
+            case TRANSACT_WITH_IDS ->
+                new TransactCommand(
+                        HEADER, NOW, PARTS.withBatches(List.of(PARTS.batches().get(0), WITH_ID)));
+            case PREPARE_WITH_IDS -> new PrepareCommand(HEADER, NOW, PARTS.withBatches(List.of(WITH_ID)));
             case REDRIVE_MORE ->
                 new RedriveCommand(QUEUE, NOW, RedriveCommand.Step.IMMEDIATE, Optional.of(List.of(3L)), 4, 5);
             case SEEK_QUEUE ->
                 new SeekCommand("g", TIME, List.of(new SeekCommand.Target(PARTITION, 3)), SeekCommand.Mode.REPLAY);
+        };
+    }
+
+    /** Returns what a line of {@code golden/old-commands.properties} holds. */
+    static Command<?> ofOld(String name) {
+        return switch (name) {
+            case "ENCRYPTED_APPEND" -> of(CommandVariant.ENCRYPTED_APPEND);
+            case "DELETE_SETTLED" -> of(CommandType.DELETE_SETTLED);
+            case "CREATE_TOPIC_1" -> create(FIRST, 1);
+            case "CREATE_TOPIC" -> create(BASIC, 1);
+            case "CREATE_TOPIC_IN_SHARDS" -> create(BASIC, 2);
+            case "CREATE_TOPIC_WITH_LIFETIME" -> create(EXPIRING, 1);
+            case "CREATE_TIERED_TOPIC" -> create(TIERED, 2);
+            case "CREATE_TOPIC_WITH_DELETE_SETTLED" -> create(DELETING, 2);
+            case "ALTER_TOPIC_1" -> new AlterTopicCommand(7, 5, FIRST);
+            case "ALTER_TOPIC" -> new AlterTopicCommand(7, 5, BASIC);
+            case "ALTER_TOPIC_WITH_LIFETIME" -> new AlterTopicCommand(7, 5, EXPIRING);
+            case "ALTER_TIERED_TOPIC" -> new AlterTopicCommand(7, 5, TIERED);
+            case "ALTER_TOPIC_WITH_DELETE_SETTLED" -> new AlterTopicCommand(7, 5, DELETING);
+            case "PUT_TOPIC" -> new PutTopicCommand(new Topic(9, "t", 2, BASIC, 4096, TIME, 3));
+            case "PUT_PLACED_TOPIC" -> put(BASIC);
+            case "PUT_TOPIC_WITH_LIFETIME" -> put(EXPIRING);
+            case "PUT_TIERED_TOPIC" -> put(TIERED);
+            case "PUT_TOPIC_WITH_DELETE_SETTLED" -> put(DELETING);
+            case "CONFIGURE_GROUP" -> configure("a = 1");
+            case "CONFIGURE_STRICT_GROUP" -> configure("jms:a = 1");
+            case "PUT_LARGE_ACCESS_ENTRY" -> of(CommandVariant.PUT_LARGE_ACCESS_ENTRY);
+            case "LEASE" -> of(CommandType.LEASE);
+            case "LEASE_CHOSEN" -> of(CommandVariant.LEASE_CHOSEN);
+            case "TRANSACT_WITH_IDS" -> of(CommandVariant.TRANSACT_WITH_IDS);
+            case "PREPARE_WITH_IDS" -> of(CommandVariant.PREPARE_WITH_IDS);
+            case "CONFIGURE_LIMITED_GROUP" ->
+                new ConfigureGroupCommand(
+                        "g",
+                        Optional.of(
+                                GroupSettings.DEFAULTS.withPause(Optional.of(new GroupPause(TIME, Optional.empty())))),
+                        GroupSettings.DEFAULTS
+                                .asQueue()
+                                .withLimits(new DeliveryLimits(
+                                        0.5,
+                                        3,
+                                        Optional.of(GroupPause.starting(NOW, Optional.of(Duration.ofMinutes(1)))))),
+                        NOW);
+            case "LEASE.assumedBatches" -> withAssumedBatches(of(CommandType.LEASE));
+            default -> throw new IllegalArgumentException(name);
         };
     }
 
@@ -348,7 +363,7 @@ public final class CommandSamples {
 
     private static PutTopicCommand put(TopicConfig config) {
         Placement placement = new Placement(List.of(List.of(new Placement.Part(0, 2), new Placement.Part(70, 1))));
-        return new PutTopicCommand(new Topic(9, "t", 2, config, 4096, TIME, 3, placement), true);
+        return new PutTopicCommand(new Topic(9, "t", 2, config, 4096, TIME, 3, placement));
     }
 
     private static ConfigureGroupCommand configure(String filter) {
@@ -364,8 +379,8 @@ public final class CommandSamples {
                 new AccessEntry(RULE, Map.of("a", value)), PutAccessEntryCommand.Expected.SOMETHING);
     }
 
-    static LeaseCommand leaseWithAssumedBatches(CommandType type) {
-        LeaseCommand plain = (LeaseCommand) of(type);
+    static LeaseCommand withAssumedBatches(Command<?> lease) {
+        LeaseCommand plain = (LeaseCommand) lease;
         var admission = new LeaseCommand.Admission(1, 4, plain.admission().arrivals(), List.of(17L, Long.MIN_VALUE));
         return new LeaseCommand(QUEUE, NOW, RETRIES, admission, plain.demands());
     }

@@ -11,19 +11,26 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class CommandTraitsTest {
 
-    /** {@code mq recover} would lose an undeclared batch. The excluded types only replace stored batches. */
+    /** Leaves out the types that only replace stored batches. */
+    private static Stream<Named<Command<?>>> samples() {
+        return CommandSamples.all()
+                .filter(sample ->
+                        !Set.of("ENCRYPT_PREPARED", "ENCRYPT_SCHEDULE").contains(sample.getName()));
+    }
+
+    /** {@code mq recover} would lose an undeclared batch. */
     @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"ENCRYPT_PREPARED", "ENCRYPT_SCHEDULE"})
-    void commandDeclaresEveryBatchInItsFields(CommandType type) throws ReflectiveOperationException {
-        Command<?> sample = CommandSamples.of(type);
+    @MethodSource("samples")
+    void commandDeclaresEveryBatchInItsFields(Command<?> sample) throws ReflectiveOperationException {
         List<RecordBatch> found = new ArrayList<>();
         collectBatches(sample, found);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mq.batch.RecordBatch;
 import io.mq.core.GoldenFiles;
 import io.mq.core.command.codec.CommandCodec;
+import io.mq.core.command.legacy.LegacyCommands;
 import io.mq.core.message.TaggedSetting;
 import io.mq.core.message.group.GroupSetting;
 import io.mq.core.message.topic.TopicSetting;
@@ -18,58 +19,58 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares commands and stored enums with the files in {@code golden/}, because every later version must read them. */
 class StoredFormatsTest {
 
     private static final Properties COMMANDS = GoldenFiles.read("commands");
+    private static final Properties OLD_COMMANDS = GoldenFiles.read("old-commands");
     private static final Properties ENUMS = GoldenFiles.read("enums");
 
     /** A repeated byte, such as {@code (00*32768)}. */
     private static final Pattern RUN = Pattern.compile("\\((..)\\*(\\d+)\\)");
 
     @ParameterizedTest
-    @EnumSource(
-            mode = EnumSource.Mode.EXCLUDE,
-            names = {"CREATE_TOPIC_1", "ALTER_TOPIC_1"})
-    void sampleIsWrittenAsTheGoldenBytes(CommandType type) {
-        Command<?> sample = CommandSamples.of(type);
+    @MethodSource("io.mq.core.command.CommandSamples#all")
+    void sampleIsWrittenAndReadAsTheGoldenBytes(Command<?> sample) {
+        String name = CommandVariant.nameOf(sample);
 
-        assertThat(sample.type()).isEqualTo(type);
-        assertThat(encoded(sample)).as("%s in golden/commands.properties", type).isEqualTo(goldenHex(type.name()));
+        assertThat(encoded(sample)).as("%s in golden/commands.properties", name).isEqualTo(hex(COMMANDS, name));
+        assertReads(hex(COMMANDS, name), sample);
+    }
+
+    @Test
+    void eachSampleHasTheTypeOrVariantOfItsName() {
+        assertThat(CommandSamples.all())
+                .allMatch(sample -> CommandVariant.nameOf(sample.getPayload()).equals(sample.getName()));
+    }
+
+    private static Stream<String> oldCommands() {
+        return OLD_COMMANDS.stringPropertyNames().stream().sorted();
     }
 
     @ParameterizedTest
-    @EnumSource
-    void goldenBytesAreReadAsTheSample(CommandType type) {
-        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(goldenHex(type.name())));
+    @MethodSource("oldCommands")
+    void oldBytesAreReadAsTheSampleAndCanBeWrittenAgain(String name) {
+        Command<?> sample = CommandSamples.ofOld(name);
 
-        assertThat(CommandCodec.decode(bytes.order(ByteOrder.LITTLE_ENDIAN)))
-                .usingRecursiveComparison()
-                .withEqualsForType((one, other) -> one.bytes().equals(other.bytes()), RecordBatch.class)
-                .isEqualTo(CommandSamples.of(type));
+        assertReads(hex(OLD_COMMANDS, name), sample);
+        assertReads(encoded(sample), sample);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void variantIsWrittenAndReadAsTheGoldenBytes(CommandVariant variant) {
-        Command<?> sample = CommandSamples.of(variant);
-        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(goldenHex(variant.name())));
-
-        assertThat(encoded(sample)).isEqualTo(goldenHex(variant.name()));
-        assertThat(CommandCodec.decode(bytes.order(ByteOrder.LITTLE_ENDIAN))).isEqualTo(sample);
+    @Test
+    void everyOldTypeHasGoldenBytes() {
+        assertThat(oldCommands().map(name -> HexFormat.fromHexDigits(OLD_COMMANDS.getProperty(name), 0, 2)))
+                .containsAll(LegacyCommands.READERS.keySet());
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"LEASE", "LEASE_CHOSEN"})
-    void assumedBatchesAreWrittenAndReadAsTheGoldenBytes(CommandType type) {
-        Command<?> sample = CommandSamples.leaseWithAssumedBatches(type);
-        String golden = COMMANDS.getProperty(type + ".assumedBatches");
-        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(golden));
+    @Test
+    void assumedBatchesAreWrittenAndReadAsTheGoldenBytes() {
+        Command<?> sample = CommandSamples.withAssumedBatches(CommandSamples.of(CommandVariant.LEASE_CHOSEN));
 
-        assertThat(encoded(sample)).isEqualTo(golden);
-        assertThat(CommandCodec.decode(bytes.order(ByteOrder.LITTLE_ENDIAN))).isEqualTo(sample);
+        assertThat(encoded(sample)).isEqualTo(hex(COMMANDS, "LEASE.assumedBatches"));
+        assertReads(encoded(sample), sample);
     }
 
     @Test
@@ -99,8 +100,18 @@ class StoredFormatsTest {
         return HexFormat.of().formatHex(bytes.array());
     }
 
-    private static String goldenHex(String name) {
-        return RUN.matcher(COMMANDS.getProperty(name, ""))
+    private static void assertReads(String hex, Command<?> expected) {
+        ByteBuffer bytes = ByteBuffer.wrap(HexFormat.of().parseHex(hex));
+
+        assertThat(CommandCodec.decode(bytes.order(ByteOrder.LITTLE_ENDIAN)))
+                .hasSameClassAs(expected)
+                .usingRecursiveComparison()
+                .withEqualsForType((one, other) -> one.bytes().equals(other.bytes()), RecordBatch.class)
+                .isEqualTo(expected);
+    }
+
+    private static String hex(Properties golden, String name) {
+        return RUN.matcher(golden.getProperty(name, ""))
                 .replaceAll(run -> run.group(1).repeat(Integer.parseInt(run.group(2))));
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.broker.BrokerFixture;
-import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.file.SimulatedDisk;
 import io.mq.core.message.group.GroupSetting;
 import io.mq.core.message.group.GroupSettings;
@@ -39,9 +38,8 @@ class StoredFilterTest {
             fixture.create("t", 1);
             declare("old", "a = 1");
             fixture.restartWith(image -> {
-                Map<String, StoredGroupSettings> rows = new HashMap<>(image.rows(GroupRecords.SETTINGS));
-                rows.replaceAll(
-                        (name, old) -> new StoredGroupSettings(old.settings().withFilter(AMBIGUOUS), old.isTagged()));
+                Map<String, GroupSettings> rows = new HashMap<>(image.rows(GroupRecords.SETTINGS));
+                rows.replaceAll((name, old) -> old.withFilter(AMBIGUOUS));
                 return image.with(GroupRecords.SETTINGS, rows);
             });
 

@@ -7,6 +7,7 @@ import io.mq.core.access.Subject;
 import io.mq.core.broker.connection.ClaimRequest;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
+import io.mq.core.message.group.DeliveryLimits;
 import io.mq.core.message.group.GroupChange;
 import io.mq.core.message.group.GroupSettings;
 import java.io.IOException;
@@ -53,7 +54,7 @@ class GroupDenialTest extends SessionFixture {
     @Test
     void consumerRemovesLimitsByDefault() {
         assertThat(explainsAsAllowed("alter")).isTrue();
-        assertThat(alter(kim, "w", limits(0, 0)).hasLimits()).isFalse();
+        assertThat(alter(kim, "w", limits(0, 0)).limits()).isEqualTo(DeliveryLimits.NONE);
     }
 
     @Test

@@ -3,12 +3,9 @@ package io.mq.core.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.batch.Seeds;
-import io.mq.core.command.CommandType;
 import io.mq.core.command.CommandVariant;
 import io.mq.core.simulation.runtime.SimulationClassLoader;
 import java.nio.file.Path;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,28 +14,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class SimulationTest {
     private static final int SEEDS = 500;
-
-    /** The layouts that a node writes only at old feature levels, or not at all. */
-    private static final Set<CommandType> OBSOLETE = EnumSet.of(
-            CommandType.CONFIGURE_GROUP,
-            CommandType.CONFIGURE_STRICT_GROUP,
-            CommandType.CONFIGURE_LIMITED_GROUP,
-            CommandType.CREATE_TOPIC_1,
-            CommandType.CREATE_TOPIC,
-            CommandType.CREATE_TOPIC_IN_SHARDS,
-            CommandType.CREATE_TOPIC_WITH_LIFETIME,
-            CommandType.CREATE_TIERED_TOPIC,
-            CommandType.CREATE_TOPIC_WITH_DELETE_SETTLED,
-            CommandType.ALTER_TOPIC_1,
-            CommandType.ALTER_TOPIC,
-            CommandType.ALTER_TOPIC_WITH_LIFETIME,
-            CommandType.ALTER_TIERED_TOPIC,
-            CommandType.ALTER_TOPIC_WITH_DELETE_SETTLED,
-            CommandType.PUT_TOPIC,
-            CommandType.PUT_PLACED_TOPIC,
-            CommandType.PUT_TOPIC_WITH_LIFETIME,
-            CommandType.PUT_TIERED_TOPIC,
-            CommandType.PUT_TOPIC_WITH_DELETE_SETTLED);
 
     /** Each seed has its own timeout, because a campaign can have any length. */
     @Test
@@ -56,9 +31,7 @@ class SimulationTest {
         if (Seeds.areMany()) {
             assertThat(CommandVariant.allNames())
                     .as("command types that no operation of the simulation produces")
-                    .filteredOn(name ->
-                            OBSOLETE.stream().noneMatch(type -> type.name().equals(name))
-                                    && !campaign.commandTypes().contains(name))
+                    .filteredOn(name -> !campaign.commandTypes().contains(name))
                     .isEmpty();
             assertThat(campaign.pathCounts().keySet()).containsAll(LeasePaths.required());
         }

@@ -182,8 +182,7 @@ final class CommandMix {
             TopicConfig change = random.nextInt(3) > 0
                     ? anyConfig()
                     : anyConfig().withReset(TopicSetting.RETENTION).withReset(TopicSetting.TTL);
-            return new AlterTopicCommand(
-                    anyTopicId(), random.nextInt(5), change, change.level() >= FeatureLevels.RELEASE_0_5);
+            return new AlterTopicCommand(anyTopicId(), random.nextInt(5), change);
         } else if (dice < 7) {
             return new DeleteTopicCommand(anyTopicId());
         } else if (dice < 8) {

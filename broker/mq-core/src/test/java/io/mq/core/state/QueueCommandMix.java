@@ -77,8 +77,7 @@ public final class QueueCommandMix {
                                 .withFilter(
                                         List.of("a = 'ü'", "jms:a = 1", "", "").get((int) offset))
                                 .withLimits(new DeliveryLimits(0, offset == 3 ? 2 : 0, Optional.empty())),
-                        now,
-                        offset == 2),
+                        now),
                 new LeaseCommand(
                         queue,
                         now,

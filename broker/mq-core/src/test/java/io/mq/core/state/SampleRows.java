@@ -1,6 +1,5 @@
 package io.mq.core.state;
 
-import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.message.group.GroupRecord;
 import io.mq.core.message.group.GroupSettings;
 import io.mq.core.message.topic.Topic;
@@ -35,10 +34,9 @@ public final class SampleRows {
                         GroupRecords.SETTINGS,
                         Map.of(
                                 "g",
-                                new StoredGroupSettings(
-                                        GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'"), false),
+                                GroupSettings.DEFAULTS.asQueue().withFilter("a = 'ü'"),
                                 "tagged",
-                                new StoredGroupSettings(GroupSettings.DEFAULTS.asQueue(), true)))
+                                GroupSettings.DEFAULTS.asQueue()))
                 .with(
                         Catalog.LIFETIMES,
                         Map.of(

@@ -85,7 +85,7 @@ class SecondShardTest {
                 .toList());
         Topic orders = topic(4, "orders", 3).with(placement);
         fixture.state().beginWithNewestLevel();
-        fixture.applyAndReveal(StateFixture.journaled(new PutTopicCommand(orders, true)));
+        fixture.applyAndReveal(StateFixture.journaled(new PutTopicCommand(orders)));
         assertThat(held(orders)).containsExactly(1, 2);
 
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

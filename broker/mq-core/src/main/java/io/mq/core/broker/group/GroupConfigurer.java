@@ -4,7 +4,6 @@ import io.mq.core.broker.compaction.CompactionConflicts;
 import io.mq.core.broker.shard.DryRun;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.delivery.StartPosition;
 import io.mq.core.delivery.Subscriptions;
@@ -261,11 +260,10 @@ public final class GroupConfigurer {
                             before.orElse(GroupSettings.DEFAULTS), hasOffsetsOrMembers || before.isPresent());
                     // This check comes last, because it may evict an idle group.
                     limiter.requireCapacityFor(group);
-                    boolean isTagged = catalog.hasLevel(FeatureLevels.RELEASE_0_6);
                     return isDryRun || before.equals(Optional.of(after))
                             ? CompletableFuture.completedFuture(after)
                             : catalog.journal()
-                                    .submit(new ConfigureGroupCommand(group, before, after, clock.millis(), isTagged))
+                                    .submit(new ConfigureGroupCommand(group, before, after, clock.millis()))
                                     .thenCompose(isDone -> isDone
                                             ? CompletableFuture.completedFuture(after)
                                             : configure(group, false, change));

@@ -3,7 +3,6 @@ package io.mq.core.broker.topic;
 import io.mq.core.broker.shard.CatalogReconciler;
 import io.mq.core.broker.shard.Shard;
 import io.mq.core.broker.shard.Shards;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.command.topic.PutTopicCommand;
 import io.mq.core.error.Attempts;
@@ -63,9 +62,7 @@ public final class TopicPropagator {
     }
 
     private static CompletableFuture<Topic> put(Shard shard, Topic topic) {
-        return shard.journal()
-                .submit(new PutTopicCommand(
-                        topic, shard.hasLevel(FeatureLevels.SCALE_OUT), shard.hasLevel(FeatureLevels.RELEASE_0_5)));
+        return shard.journal().submit(new PutTopicCommand(topic));
     }
 
     /**

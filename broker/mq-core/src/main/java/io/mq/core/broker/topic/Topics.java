@@ -8,7 +8,6 @@ import io.mq.core.broker.topic.TopicDescription.PartitionDescription;
 import io.mq.core.capacity.Capacity;
 import io.mq.core.capacity.Fill;
 import io.mq.core.capacity.Holder;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.topic.AlterTopicCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.command.topic.CreateTopicCommand.Created;
@@ -110,8 +109,7 @@ public final class Topics {
         // Apply the request as a change to the defaults, so that a value meaning "remove" is stored as unset.
         TopicConfig config = TopicConfig.DEFAULTS.with(requested);
         int wanted = Math.max(1, partitions);
-        return journal.submit(new CreateTopicCommand(
-                        name, wanted, config, segmentBytes, now(), shards.count(), hasTaggedSettings()))
+        return journal.submit(new CreateTopicCommand(name, wanted, config, segmentBytes, now(), shards.count()))
                 // The command compares all settings, and must keep doing so for replicas of older releases.
                 .exceptionallyCompose(failure -> state.topic(name)
                         .filter(present -> Failures.hasReason(failure, Reason.TOPIC_EXISTS))
@@ -194,7 +192,7 @@ public final class Topics {
                 && shards.haveLevel(TopicSetting.PARTITIONS_ADDED_AT.level())
                 && describe(topic).messages() > 0;
         TopicConfig stored = movesKeys ? change.with(TopicSetting.PARTITIONS_ADDED_AT, clock.millis()) : change;
-        return journal.submit(new AlterTopicCommand(topic.id(), partitions, stored, hasTaggedSettings()))
+        return journal.submit(new AlterTopicCommand(topic.id(), partitions, stored))
                 .thenCompose(altered -> {
                     if (partitions > topic.partitions()) {
                         // Kafka's CreatePartitions is never refused for moving keys, and its response has no warning.
@@ -230,10 +228,6 @@ public final class Topics {
                 : "adding partitions moves keys, so a key's new messages can overtake its unprocessed ones;"
                         + " if their order matters, pause the producers until every group has caught up."
                         + " Once compaction is turned on, tombstones miss the messages in a key's old partition";
-    }
-
-    private boolean hasTaggedSettings() {
-        return shards.haveLevel(FeatureLevels.RELEASE_0_5);
     }
 
     /** Sets a step to run before each topic deletion. The deletion waits for the step, and fails if the step fails. */

@@ -2,7 +2,6 @@ package io.mq.core.command.access;
 
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.AccessPolicy;
-import io.mq.core.access.AccessRule;
 import io.mq.core.access.User;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandTraits;
@@ -20,12 +19,6 @@ import java.util.OptionalLong;
 public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implements Command<Boolean> {
 
     /**
-     * The size of the largest entry that mq 0.3.0 can safely store. That version's checkpoint allows 32,000 bytes per
-     * entry. 300 of those are reserved for a password hash, which a later command may add to a user's entry.
-     */
-    private static final int SMALL_BYTES_MAX = 31_700;
-
-    /**
      * A precondition on whether the entry already exists. The command is refused if it is not met. Stored by ordinal.
      */
     public enum Expected {
@@ -37,17 +30,12 @@ public record PutAccessEntryCommand(AccessEntry entry, Expected expected) implem
 
     @Override
     public CommandType type() {
-        return entry.fieldBytes().length > SMALL_BYTES_MAX
-                ? CommandType.PUT_LARGE_ACCESS_ENTRY
-                : CommandType.PUT_ACCESS_ENTRY;
+        return CommandType.PUT_ACCESS_ENTRY;
     }
 
     @Override
     public int levelOfValues() {
-        if (entry.key().type() == AccessEntry.Type.DELETED_USER) {
-            return FeatureLevels.RELEASE_0_7;
-        }
-        return AccessRule.altersGroups(entry) || entry.isForScram() ? FeatureLevels.RELEASE_0_6 : 0;
+        return entry.key().type() == AccessEntry.Type.DELETED_USER ? FeatureLevels.RELEASE_0_7 : 0;
     }
 
     @Override

@@ -3,11 +3,13 @@ package io.mq.core.command.codec;
 import io.mq.core.command.Command;
 import io.mq.core.command.CommandFields;
 import io.mq.core.command.CommandType;
+import io.mq.core.command.legacy.LegacyCommands;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import java.nio.ByteBuffer;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Encodes and decodes commands for the journal. A command has the short form if its {@link CommandType} number is below
@@ -26,11 +28,15 @@ public final class CommandCodec {
 
     private static final byte LONG_FORM = 0;
 
-    private static final Map<CommandType, CommandReader> READERS = new EnumMap<>(CommandType.class);
+    /** The readers of current and old types, by number. */
+    private static final Map<Integer, Function<ByteBuffer, ? extends Command<?>>> READERS =
+            new HashMap<>(LegacyCommands.READERS);
 
     static {
         for (CommandType type : CommandType.values()) {
-            READERS.put(type, CommandReader.of(type));
+            if (READERS.put(type.number(), CommandReader.of(type).decoder()) != null) {
+                throw new AssertionError("the number of %s is already taken".formatted(type));
+            }
         }
     }
 
@@ -38,7 +44,7 @@ public final class CommandCodec {
 
     /** Returns the class of the commands that have the given type. */
     public static Class<? extends Command<?>> classOf(CommandType type) {
-        return READERS.get(type).command();
+        return CommandReader.of(type).command();
     }
 
     public static int sizeOf(Command<?> command) {
@@ -83,6 +89,10 @@ public final class CommandCodec {
     }
 
     private static Command<?> read(int number, ByteBuffer fixedFields) {
-        return READERS.get(CommandType.of(number)).decoder().apply(fixedFields);
+        var reader = READERS.get(number);
+        if (reader == null) {
+            throw new IllegalArgumentException("command type %d is unknown to this version of mq".formatted(number));
+        }
+        return reader.apply(fixedFields);
     }
 }

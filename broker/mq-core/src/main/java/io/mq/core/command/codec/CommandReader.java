@@ -30,7 +30,6 @@ import io.mq.core.command.kafka.ElectCoordinatorCommand;
 import io.mq.core.command.kafka.SetGroupIdCommand;
 import io.mq.core.command.kafka.SetOffsetsCommand;
 import io.mq.core.command.kafka.WriteMembershipCommand;
-import io.mq.core.command.legacy.LegacyTopicCommands;
 import io.mq.core.command.log.AcceptGapCommand;
 import io.mq.core.command.log.AdvanceHorizonCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
@@ -67,7 +66,6 @@ import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.command.topic.MirrorTopicCommand;
 import io.mq.core.command.topic.PutTopicCommand;
-import io.mq.core.command.topic.TopicFields.Layout;
 import io.mq.core.command.transaction.AbortCommand;
 import io.mq.core.command.transaction.DecideCommand;
 import io.mq.core.command.transaction.EncryptPreparedCommand;
@@ -84,105 +82,94 @@ record CommandReader(Class<? extends Command<?>> command, Function<ByteBuffer, ?
 
     static CommandReader of(CommandType type) {
         return switch (type) {
-            case APPEND, ENCRYPTED_APPEND -> fixed(AppendCommand.class, AppendCommand::read);
-            case COMMIT_OFFSET -> fixed(CommitOffsetCommand.class, CommitOffsetCommand::read);
-            case DELETE_TOPIC -> fixed(DeleteTopicCommand.class, DeleteTopicCommand::read);
-            case DELETE_GROUP -> fixed(DeleteGroupCommand.class, DeleteGroupCommand::read);
-            case ADVANCE_LOG_START -> fixed(AdvanceLogStartCommand.class, AdvanceLogStartCommand::read);
-            case SEEK -> fixed(SeekCommand.class, SeekCommand::read);
-            case OPEN_PRODUCER -> fixed(OpenProducerCommand.class, OpenProducerCommand::read);
-            case EXPIRE_PRODUCERS -> fixed(ExpireProducersCommand.class, ExpireProducersCommand::read);
-            case PLACED_APPEND -> fixed(PlacedAppendCommand.class, PlacedAppendCommand::read);
-            case ADOPT_PRODUCER -> fixed(AdoptProducerCommand.class, AdoptProducerCommand::read);
             case BARRIER -> fixed(BarrierCommand.class, source -> new BarrierCommand());
-            case OPEN_PRODUCER_AFTER -> fixed(OpenProducerCommand.class, OpenProducerCommand::readWithAfter);
-            case RAISE_LEVEL -> fixed(RaiseLevelCommand.class, RaiseLevelCommand::read);
-            case PUT_ACCESS_ENTRY, PUT_LARGE_ACCESS_ENTRY ->
-                fixed(PutAccessEntryCommand.class, PutAccessEntryCommand::read);
-            case EDIT_ACCESS_ENTRY -> fixed(EditAccessEntryCommand.class, EditAccessEntryCommand::read);
-            case DELETE_ACCESS_ENTRY -> fixed(DeleteAccessEntryCommand.class, DeleteAccessEntryCommand::read);
-            case ADD_TOPIC_KEY -> fixed(AddTopicKeyCommand.class, AddTopicKeyCommand::read);
-            case USE_MASTER_KEY -> fixed(UseMasterKeyCommand.class, UseMasterKeyCommand::read);
             case PADDING -> fixed(PaddingCommand.class, PaddingCommand::read);
-            case ASSIGN_PARTITION -> fixed(AssignPartitionCommand.class, AssignPartitionCommand::read);
-            case COMMIT_IN_GENERATION -> fixed(CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration);
-            case PUT_GROUP_RECORD -> fixed(PutGroupRecordCommand.class, PutGroupRecordCommand::read);
-            case DELETE_GROUP_RECORD -> fixed(DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read);
-            case CONFIGURE_GROUP, CONFIGURE_STRICT_GROUP, CONFIGURE_LIMITED_GROUP, CONFIGURE_TAGGED_GROUP ->
-                packed(ConfigureGroupCommand.class, ConfigureGroupCommand::unpack);
-            case LEASE -> packed(LeaseCommand.class, LeaseCommand::unpack);
-            case LEASE_CHOSEN -> packed(LeaseCommand.class, LeaseCommand::unpackWithChoices);
-            case ADMIT_EARLY -> packed(AdmitEarlyCommand.class, AdmitEarlyCommand::unpack);
-            case BYPASS_KEYS -> packed(AdmitEarlyCommand.class, AdmitEarlyCommand::unpackWithBypass);
-            case RESTORE_QUEUE -> packed(RestoreQueueCommand.class, RestoreQueueCommand::unpack);
+            case RAISE_LEVEL -> fixed(RaiseLevelCommand.class, RaiseLevelCommand::read);
+
+            case CREATE_TOPIC -> fixed(CreateTopicCommand.class, CreateTopicCommand::read);
+            case ALTER_TOPIC -> fixed(AlterTopicCommand.class, AlterTopicCommand::read);
+            case PUT_TOPIC -> fixed(PutTopicCommand.class, PutTopicCommand::read);
+            case MIRROR_TOPIC -> packed(MirrorTopicCommand.class, MirrorTopicCommand::unpack);
+            case DELETE_TOPIC -> fixed(DeleteTopicCommand.class, DeleteTopicCommand::read);
+
+            case APPEND -> fixed(AppendCommand.class, AppendCommand::read);
+            case PLACED_APPEND -> fixed(PlacedAppendCommand.class, PlacedAppendCommand::read);
+            case ADVANCE_LOG_START -> fixed(AdvanceLogStartCommand.class, AdvanceLogStartCommand::read);
+            case DELETE_SETTLED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpack);
+            case TRIM -> packed(TrimCommand.class, TrimCommand::unpack);
+            case ALLOW_COMPACTION -> packed(AllowCompactionCommand.class, AllowCompactionCommand::unpack);
+            case ADVANCE_HORIZON -> packed(AdvanceHorizonCommand.class, AdvanceHorizonCommand::unpack);
+            case ACCEPT_GAP -> packed(AcceptGapCommand.class, AcceptGapCommand::unpack);
+
+            case OPEN_PRODUCER -> fixed(OpenProducerCommand.class, OpenProducerCommand::read);
+            case OPEN_PRODUCER_AFTER -> fixed(OpenProducerCommand.class, OpenProducerCommand::readWithAfter);
+            case ADOPT_PRODUCER -> fixed(AdoptProducerCommand.class, AdoptProducerCommand::read);
+            case EXPIRE_PRODUCERS -> fixed(ExpireProducersCommand.class, ExpireProducersCommand::read);
+
             case APPEND_ONCE -> packed(AppendOnceCommand.class, AppendOnceCommand::unpack);
             case EXPIRE_DEDUPLICATION_IDS -> packed(ExpireIdsCommand.class, ExpireIdsCommand::unpack);
+
+            case PUT_GROUP_RECORD -> fixed(PutGroupRecordCommand.class, PutGroupRecordCommand::read);
+            case CONFIGURE_GROUP -> packed(ConfigureGroupCommand.class, ConfigureGroupCommand::unpack);
+            case ASSIGN_PARTITION -> fixed(AssignPartitionCommand.class, AssignPartitionCommand::read);
+            case COMMIT_OFFSET -> fixed(CommitOffsetCommand.class, CommitOffsetCommand::read);
+            case COMMIT_IN_GENERATION -> fixed(CommitOffsetCommand.class, CommitOffsetCommand::readWithGeneration);
+            case SEEK -> fixed(SeekCommand.class, SeekCommand::read);
+            case TRACK_IDLE_GROUPS -> packed(TrackIdleGroupsCommand.class, TrackIdleGroupsCommand::unpack);
+            case DELETE_GROUP -> fixed(DeleteGroupCommand.class, DeleteGroupCommand::read);
+            case DELETE_FENCED_GROUP -> packed(DeleteFencedGroupCommand.class, DeleteFencedGroupCommand::unpack);
+            case DELETE_GROUP_RECORD -> fixed(DeleteGroupRecordCommand.class, DeleteGroupRecordCommand::read);
+
+            case LEASE -> packed(LeaseCommand.class, LeaseCommand::unpack);
+            case ADMIT_EARLY -> packed(AdmitEarlyCommand.class, AdmitEarlyCommand::unpack);
+            case BYPASS_KEYS -> packed(AdmitEarlyCommand.class, AdmitEarlyCommand::unpackWithBypass);
             case SETTLE -> packed(SettleCommand.class, SettleCommand::unpack);
             case COPY_MESSAGES -> packed(CopyMessagesCommand.class, CopyMessagesCommand::unpack);
             case REDRIVE -> packed(RedriveCommand.class, RedriveCommand::unpack);
-            case MIRROR_TOPIC -> packed(MirrorTopicCommand.class, MirrorTopicCommand::unpack);
+            case PURGE_QUEUE -> packed(PurgeQueueCommand.class, PurgeQueueCommand::unpack);
+            case RESTORE_QUEUE -> packed(RestoreQueueCommand.class, RestoreQueueCommand::unpack);
+
             case SCHEDULE -> packed(ScheduleCommand.class, ScheduleCommand::unpack);
             case STORE_DUE_TIMES -> packed(StoreDueTimesCommand.class, StoreDueTimesCommand::unpack);
             case UNSCHEDULE -> packed(UnscheduleCommand.class, UnscheduleCommand::unpack);
-            case BEGIN_STORE_EPOCH -> packed(BeginStoreEpochCommand.class, BeginStoreEpochCommand::unpack);
-            case COMMIT_SNAPSHOT -> packed(CommitSnapshotCommand.class, CommitSnapshotCommand::unpack);
-            case CUT -> packed(CutCommand.class, CutCommand::unpack);
-            case RESUME_RETENTION -> packed(ResumeRetentionCommand.class, in -> new ResumeRetentionCommand());
-            case ADD_TIERED_SEGMENT -> packed(AddTieredSegmentCommand.class, AddTieredSegmentCommand::unpack);
-            case TRANSACT, TRANSACT_WITH_IDS -> packed(TransactCommand.class, TransactCommand::unpack);
-            case PREPARE, PREPARE_WITH_IDS -> packed(PrepareCommand.class, PrepareCommand::unpack);
+
+            case PUT_SCHEDULE -> packed(PutScheduleCommand.class, PutScheduleCommand::unpack);
+            case CONTROL_SCHEDULE -> packed(ControlScheduleCommand.class, ControlScheduleCommand::unpack);
+            case TRIGGER_SCHEDULES -> packed(TriggerSchedulesCommand.class, TriggerSchedulesCommand::unpack);
+            case APPEND_OCCURRENCES -> packed(AppendOccurrencesCommand.class, AppendOccurrencesCommand::unpack);
+            case ENCRYPT_SCHEDULE -> packed(EncryptScheduleCommand.class, EncryptScheduleCommand::unpack);
+
+            case TRANSACT -> packed(TransactCommand.class, TransactCommand::unpack);
+            case PREPARE -> packed(PrepareCommand.class, PrepareCommand::unpack);
             case DECIDE -> packed(DecideCommand.class, DecideCommand::unpack);
             case ABORT -> packed(AbortCommand.class, AbortCommand::unpack);
             case FORGET_TRANSACTION -> packed(ForgetTransactionCommand.class, ForgetTransactionCommand::unpack);
             case EXPIRE_TRANSACTORS -> packed(ExpireTransactorsCommand.class, ExpireTransactorsCommand::unpack);
             case ENCRYPT_PREPARED -> packed(EncryptPreparedCommand.class, EncryptPreparedCommand::unpack);
+
             case OPEN_CONNECTION -> packed(OpenConnectionCommand.class, OpenConnectionCommand::unpack);
             case PUT_CLAIM -> packed(PutClaimCommand.class, PutClaimCommand::unpack);
             case RELEASE_CLAIM -> packed(ReleaseClaimCommand.class, ReleaseClaimCommand::unpack);
-            case DELETE_SETTLED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpack);
-            case DELETE_FILTERED -> packed(DeleteSettledCommand.class, DeleteSettledCommand::unpackWithSkips);
-            case TRACK_IDLE_GROUPS -> packed(TrackIdleGroupsCommand.class, TrackIdleGroupsCommand::unpack);
-            case SET_KAFKA_GROUP_ID -> packed(SetGroupIdCommand.class, SetGroupIdCommand::unpack);
-            case ASSIGN_KAFKA_TOPICS -> packed(AssignTopicsCommand.class, AssignTopicsCommand::unpack);
-            case PUT_SCHEDULE -> packed(PutScheduleCommand.class, PutScheduleCommand::unpack);
-            case ENCRYPT_TEXTS -> packed(EncryptTextsCommand.class, EncryptTextsCommand::unpack);
-            case ENCRYPT_SCHEDULE -> packed(EncryptScheduleCommand.class, EncryptScheduleCommand::unpack);
-            case CONTROL_SCHEDULE -> packed(ControlScheduleCommand.class, ControlScheduleCommand::unpack);
-            case TRIGGER_SCHEDULES -> packed(TriggerSchedulesCommand.class, TriggerSchedulesCommand::unpack);
-            case APPEND_OCCURRENCES -> packed(AppendOccurrencesCommand.class, AppendOccurrencesCommand::unpack);
-            case ACCEPT_GAP -> packed(AcceptGapCommand.class, AcceptGapCommand::unpack);
-            case DELETE_FENCED_GROUP -> packed(DeleteFencedGroupCommand.class, DeleteFencedGroupCommand::unpack);
-            case ALLOW_COMPACTION -> packed(AllowCompactionCommand.class, AllowCompactionCommand::unpack);
-            case ADVANCE_HORIZON -> packed(AdvanceHorizonCommand.class, AdvanceHorizonCommand::unpack);
-            case TRIM -> packed(TrimCommand.class, TrimCommand::unpack);
-            case PURGE_QUEUE -> packed(PurgeQueueCommand.class, PurgeQueueCommand::unpack);
+
             case ELECT_KAFKA_COORDINATOR -> packed(ElectCoordinatorCommand.class, ElectCoordinatorCommand::unpack);
             case WRITE_KAFKA_MEMBERSHIP -> packed(WriteMembershipCommand.class, WriteMembershipCommand::unpack);
             case SET_KAFKA_OFFSETS -> packed(SetOffsetsCommand.class, SetOffsetsCommand::unpack);
-            case CREATE_TAGGED_TOPIC -> fixed(CreateTopicCommand.class, CreateTopicCommand::read);
-            case ALTER_TAGGED_TOPIC -> fixed(AlterTopicCommand.class, AlterTopicCommand::read);
-            case PUT_TAGGED_TOPIC -> fixed(PutTopicCommand.class, PutTopicCommand::read);
-            case CREATE_TOPIC_1 -> fixed(CreateTopicCommand.class, LegacyTopicCommands::createFirst);
-            case ALTER_TOPIC_1 -> fixed(AlterTopicCommand.class, LegacyTopicCommands::alterFirst);
-            case CREATE_TOPIC -> fixed(CreateTopicCommand.class, LegacyTopicCommands::createInOneShard);
-            case ALTER_TOPIC -> fixed(AlterTopicCommand.class, LegacyTopicCommands.alter(Layout.BASIC));
-            case CREATE_TOPIC_IN_SHARDS -> fixed(CreateTopicCommand.class, LegacyTopicCommands.create(Layout.BASIC));
-            case PUT_TOPIC -> fixed(PutTopicCommand.class, LegacyTopicCommands::putWithoutPlacement);
-            case PUT_PLACED_TOPIC -> fixed(PutTopicCommand.class, LegacyTopicCommands.put(Layout.BASIC));
-            case CREATE_TOPIC_WITH_LIFETIME ->
-                fixed(CreateTopicCommand.class, LegacyTopicCommands.create(Layout.LIFETIME));
-            case ALTER_TOPIC_WITH_LIFETIME ->
-                fixed(AlterTopicCommand.class, LegacyTopicCommands.alter(Layout.LIFETIME));
-            case PUT_TOPIC_WITH_LIFETIME -> fixed(PutTopicCommand.class, LegacyTopicCommands.put(Layout.LIFETIME));
-            case CREATE_TIERED_TOPIC -> fixed(CreateTopicCommand.class, LegacyTopicCommands.create(Layout.TIERED));
-            case ALTER_TIERED_TOPIC -> fixed(AlterTopicCommand.class, LegacyTopicCommands.alter(Layout.TIERED));
-            case PUT_TIERED_TOPIC -> fixed(PutTopicCommand.class, LegacyTopicCommands.put(Layout.TIERED));
-            case CREATE_TOPIC_WITH_DELETE_SETTLED ->
-                fixed(CreateTopicCommand.class, LegacyTopicCommands.create(Layout.DELETE_SETTLED));
-            case ALTER_TOPIC_WITH_DELETE_SETTLED ->
-                fixed(AlterTopicCommand.class, LegacyTopicCommands.alter(Layout.DELETE_SETTLED));
-            case PUT_TOPIC_WITH_DELETE_SETTLED ->
-                fixed(PutTopicCommand.class, LegacyTopicCommands.put(Layout.DELETE_SETTLED));
+            case SET_KAFKA_GROUP_ID -> packed(SetGroupIdCommand.class, SetGroupIdCommand::unpack);
+            case ASSIGN_KAFKA_TOPICS -> packed(AssignTopicsCommand.class, AssignTopicsCommand::unpack);
+
+            case PUT_ACCESS_ENTRY -> fixed(PutAccessEntryCommand.class, PutAccessEntryCommand::read);
+            case EDIT_ACCESS_ENTRY -> fixed(EditAccessEntryCommand.class, EditAccessEntryCommand::read);
+            case DELETE_ACCESS_ENTRY -> fixed(DeleteAccessEntryCommand.class, DeleteAccessEntryCommand::read);
+
+            case USE_MASTER_KEY -> fixed(UseMasterKeyCommand.class, UseMasterKeyCommand::read);
+            case ADD_TOPIC_KEY -> fixed(AddTopicKeyCommand.class, AddTopicKeyCommand::read);
+            case ENCRYPT_TEXTS -> packed(EncryptTextsCommand.class, EncryptTextsCommand::unpack);
+
+            case BEGIN_STORE_EPOCH -> packed(BeginStoreEpochCommand.class, BeginStoreEpochCommand::unpack);
+            case CUT -> packed(CutCommand.class, CutCommand::unpack);
+            case COMMIT_SNAPSHOT -> packed(CommitSnapshotCommand.class, CommitSnapshotCommand::unpack);
+            case ADD_TIERED_SEGMENT -> packed(AddTieredSegmentCommand.class, AddTieredSegmentCommand::unpack);
+            case RESUME_RETENTION -> packed(ResumeRetentionCommand.class, in -> new ResumeRetentionCommand());
         };
     }
 

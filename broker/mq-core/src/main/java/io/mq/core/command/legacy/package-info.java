@@ -1,2 +1,2 @@
-/** The readers of layouts that the newest feature level no longer writes. */
+/** Reads the commands and settings that released versions of mq stored, and that mq no longer writes. */
 package io.mq.core.command.legacy;

@@ -33,7 +33,7 @@ public record AppendCommand(PartitionId partition, RecordBatch batch) implements
 
     @Override
     public CommandType type() {
-        return batch.isEncrypted() ? CommandType.ENCRYPTED_APPEND : CommandType.APPEND;
+        return CommandType.APPEND;
     }
 
     @Override

@@ -29,7 +29,7 @@ public record DeleteSettledCommand(PartitionId partition, long logStart, List<Sk
 
     @Override
     public CommandType type() {
-        return skips.isEmpty() ? CommandType.DELETE_SETTLED : CommandType.DELETE_FILTERED;
+        return CommandType.DELETE_SETTLED;
     }
 
     @Override
@@ -39,18 +39,13 @@ public record DeleteSettledCommand(PartitionId partition, long logStart, List<Sk
 
     @Override
     public void pack(Packer out) {
-        out.add(partition).add(logStart);
-        if (!skips.isEmpty()) {
-            out.addAll(skips, skip -> out.add(skip.group).add(skip.committed));
-        }
-    }
-
-    public static DeleteSettledCommand unpackWithSkips(Unpacker in) {
-        return new DeleteSettledCommand(
-                in.nextPartition(), in.nextLong(), in.nextList(() -> new Skip(in.nextText(), in.nextLong())));
+        out.add(partition)
+                .add(logStart)
+                .addAll(skips, skip -> out.add(skip.group).add(skip.committed));
     }
 
     public static DeleteSettledCommand unpack(Unpacker in) {
-        return new DeleteSettledCommand(in.nextPartition(), in.nextLong());
+        return new DeleteSettledCommand(
+                in.nextPartition(), in.nextLong(), in.nextList(() -> new Skip(in.nextText(), in.nextLong())));
     }
 }

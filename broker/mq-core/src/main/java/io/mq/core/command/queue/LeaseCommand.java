@@ -6,15 +6,14 @@ import io.mq.core.command.CommandTraits;
 import io.mq.core.command.CommandTraits.MetadataCost;
 import io.mq.core.command.CommandTraits.Reserve;
 import io.mq.core.command.CommandType;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Place;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.Unpacker;
 import io.mq.core.message.group.RetryPolicy;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * Leases a queue's messages to workers.
@@ -61,7 +60,7 @@ public record LeaseCommand(
     public record Arrival(long offset, long key, int bytes, long appendedAt, long ttlMillis) {
         /**
          * Returns one arrival for a range of messages that cannot be read. Their negated number takes the place of the
-         * size. Requires {@link FeatureLevels#RELEASE_0_5}.
+         * size.
          */
         public static Arrival unreadable(long offset, long end, long appendedAt) {
             return new Arrival(offset, 0, (int) -Math.min(end - offset, Integer.MAX_VALUE), appendedAt, 0);
@@ -114,7 +113,7 @@ public record LeaseCommand(
             return deadline == REACHED;
         }
 
-        /** A negated duration announces a deadline, so that other leases keep the layout of mq 0.3.0. */
+        /** A negated duration announces a deadline, because mq 0.6.0 reads this layout in commands and checkpoints. */
         public void pack(Packer out) {
             out.add(id).add(memberId).add(consumerId);
             if (hasDeadline()) {
@@ -189,19 +188,7 @@ public record LeaseCommand(
 
     @Override
     public CommandType type() {
-        for (LeaseDemand demand : demands) {
-            if (!demand.choices.isEmpty()) {
-                return CommandType.LEASE_CHOSEN;
-            }
-        }
         return CommandType.LEASE;
-    }
-
-    @Override
-    public int levelOfValues() {
-        return hasOptionalFields() || demands.stream().anyMatch(demand -> demand.lease.hasDeadline())
-                ? FeatureLevels.RELEASE_0_6
-                : 0;
     }
 
     @Override
@@ -234,54 +221,30 @@ public record LeaseCommand(
                     .add(demand.isNewBatch)
                     .add(demand.takesKeyRuns);
         });
-        if (type() == CommandType.LEASE_CHOSEN) {
-            demands.forEach(demand ->
-                    out.addAll(demand.choices, each -> out.add(each.offset).add(each.predecessor)));
-        }
-        if (hasOptionalFields()) {
-            out.add(resumedAt);
-        }
-        if (!admission.assumedBatches.isEmpty()) {
-            out.addAll(admission.assumedBatches, fingerprint -> out.add(fingerprint.longValue()));
-        }
-    }
-
-    private boolean hasOptionalFields() {
-        return resumedAt != 0 || !admission.assumedBatches.isEmpty();
-    }
-
-    public static LeaseCommand unpackWithChoices(Unpacker in) {
-        LeaseCommand plain = unpackCommonFields(in);
-        List<LeaseDemand> demands = new ArrayList<>();
-        for (LeaseDemand demand : plain.demands) {
-            demands.add(demand.of(in.nextList(() -> new Choice(in.nextLong(), in.nextLong()))));
-        }
-        return new LeaseCommand(plain.queue, plain.now, plain.retries, plain.admission, demands).withOptionalFields(in);
+        demands.forEach(demand ->
+                out.addAll(demand.choices, each -> out.add(each.offset).add(each.predecessor)));
+        out.add(resumedAt).addAll(admission.assumedBatches, fingerprint -> out.add(fingerprint.longValue()));
     }
 
     public static LeaseCommand unpack(Unpacker in) {
-        return unpackCommonFields(in).withOptionalFields(in);
+        return unpack(in, () -> in.nextList(() -> new Choice(in.nextLong(), in.nextLong())));
     }
 
-    private LeaseCommand withOptionalFields(Unpacker in) {
-        long resumed = in.hasNext() ? in.nextLong() : 0;
-        List<Long> assumed = in.hasNext() ? in.nextList(in::nextLong) : List.of();
+    /** @param choices reads the choices of one demand */
+    public static LeaseCommand unpack(Unpacker in, Supplier<List<Choice>> choices) {
+        QueueId queue = in.nextQueue();
+        long now = in.nextLong();
+        RetryPolicy retries = RetryPolicy.unpack(in);
+        long from = in.nextLong();
+        long to = in.nextLong();
+        List<Arrival> arrivals = in.nextList(() -> Arrival.unpack(in));
+        List<LeaseDemand> demands = in.nextList(() -> new LeaseDemand(
+                Lease.unpack(in), in.nextInt(), in.nextInt(), in.nextInt(), in.nextFlag(), in.nextFlag()));
+        demands.replaceAll(demand -> demand.of(choices.get()));
+        // mq 0.6.0 leaves out the last two fields where it can.
+        long resumedAt = in.hasNext() ? in.nextLong() : 0;
+        List<Long> assumedBatches = in.hasNext() ? in.nextList(in::nextLong) : List.of();
         return new LeaseCommand(
-                queue,
-                now,
-                retries,
-                new Admission(admission.from, admission.to, admission.arrivals, assumed),
-                demands,
-                resumed);
-    }
-
-    private static LeaseCommand unpackCommonFields(Unpacker in) {
-        return new LeaseCommand(
-                in.nextQueue(),
-                in.nextLong(),
-                RetryPolicy.unpack(in),
-                new Admission(in.nextLong(), in.nextLong(), in.nextList(() -> Arrival.unpack(in))),
-                in.nextList(() -> new LeaseDemand(
-                        Lease.unpack(in), in.nextInt(), in.nextInt(), in.nextInt(), in.nextFlag(), in.nextFlag())));
+                queue, now, retries, new Admission(from, to, arrivals, assumedBatches), demands, resumedAt);
     }
 }

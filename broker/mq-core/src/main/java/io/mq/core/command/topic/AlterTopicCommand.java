@@ -18,25 +18,12 @@ import java.util.OptionalLong;
  *
  * @param partitions the new partition count, which must not be lower than the current count; 0 for no change
  * @param change the settings to change; settings that are empty keep their current values
- * @param isTagged whether to write the settings as {@linkplain TopicFields tagged fields} even if an older layout
- *     holds them
  */
-public record AlterTopicCommand(int topicId, int partitions, TopicConfig change, boolean isTagged)
-        implements Command<Topic> {
-
-    public AlterTopicCommand(int topicId, int partitions, TopicConfig change) {
-        this(topicId, partitions, change, false);
-    }
+public record AlterTopicCommand(int topicId, int partitions, TopicConfig change) implements Command<Topic> {
 
     @Override
     public CommandType type() {
-        return switch (TopicFields.Layout.of(change, isTagged)) {
-            case TAGGED -> CommandType.ALTER_TAGGED_TOPIC;
-            case DELETE_SETTLED -> CommandType.ALTER_TOPIC_WITH_DELETE_SETTLED;
-            case TIERED -> CommandType.ALTER_TIERED_TOPIC;
-            case LIFETIME -> CommandType.ALTER_TOPIC_WITH_LIFETIME;
-            case BASIC -> CommandType.ALTER_TOPIC;
-        };
+        return CommandType.ALTER_TOPIC;
     }
 
     @Override
@@ -56,11 +43,10 @@ public record AlterTopicCommand(int topicId, int partitions, TopicConfig change,
 
     @Override
     public void pack(Packer out) {
-        out.addInt32(topicId).addInt32(partitions);
-        TopicFields.put(out, change, isTagged);
+        change.pack(out.addInt32(topicId).addInt32(partitions));
     }
 
     public static AlterTopicCommand read(ByteBuffer source) {
-        return new AlterTopicCommand(source.getInt(), source.getInt(), TopicConfig.unpack(new Unpacker(source)), true);
+        return new AlterTopicCommand(source.getInt(), source.getInt(), TopicConfig.unpack(new Unpacker(source)));
     }
 }

@@ -20,23 +20,10 @@ import java.util.OptionalLong;
  *
  * @param segmentBytes the broker's configured segment size at the time of submission
  * @param shards the number of shards over which to spread the partitions
- * @param isTagged whether to write the settings as {@linkplain TopicFields tagged fields} even if an older layout
- *     holds them
  */
 public record CreateTopicCommand(
-        String name,
-        int partitions,
-        TopicConfig config,
-        int segmentBytes,
-        Instant createdAt,
-        int shards,
-        boolean isTagged)
+        String name, int partitions, TopicConfig config, int segmentBytes, Instant createdAt, int shards)
         implements Command<CreateTopicCommand.Created> {
-
-    public CreateTopicCommand(
-            String name, int partitions, TopicConfig config, int segmentBytes, Instant createdAt, int shards) {
-        this(name, partitions, config, segmentBytes, createdAt, shards, false);
-    }
 
     /** Creates a command for a topic whose partitions are all in one shard. */
     public CreateTopicCommand(String name, int partitions, TopicConfig config, int segmentBytes, Instant createdAt) {
@@ -48,13 +35,7 @@ public record CreateTopicCommand(
 
     @Override
     public CommandType type() {
-        return switch (TopicFields.Layout.of(config, isTagged)) {
-            case TAGGED -> CommandType.CREATE_TAGGED_TOPIC;
-            case DELETE_SETTLED -> CommandType.CREATE_TOPIC_WITH_DELETE_SETTLED;
-            case TIERED -> CommandType.CREATE_TIERED_TOPIC;
-            case LIFETIME -> CommandType.CREATE_TOPIC_WITH_LIFETIME;
-            case BASIC -> shards == 1 ? CommandType.CREATE_TOPIC : CommandType.CREATE_TOPIC_IN_SHARDS;
-        };
+        return CommandType.CREATE_TOPIC;
     }
 
     @Override
@@ -76,12 +57,10 @@ public record CreateTopicCommand(
     public void pack(Packer out) {
         Fields.put(out, name);
         out.addInt32(partitions);
-        TopicFields.put(out, config, isTagged);
+        config.pack(out);
         out.addInt32(segmentBytes);
         Fields.put(out, createdAt);
-        if (type() != CommandType.CREATE_TOPIC) {
-            out.addInt32(shards);
-        }
+        out.addInt32(shards);
     }
 
     public static CreateTopicCommand read(ByteBuffer source) {
@@ -91,7 +70,6 @@ public record CreateTopicCommand(
                 TopicConfig.unpack(new Unpacker(source)),
                 source.getInt(),
                 Fields.time(source),
-                source.getInt(),
-                true);
+                source.getInt());
     }
 }

@@ -17,35 +17,12 @@ import java.nio.ByteBuffer;
  *
  * <p>If a topic was deleted and recreated, the shard may already have a topic with this name but a different id. The
  * shard keeps the topic with the higher id, which is the newer topic.
- *
- * @param hasPlacement whether the command includes the mapping of partitions to shards; if not, the shard computes the
- *     same default mapping as the catalog
- * @param isTagged whether to write the settings as {@linkplain TopicFields tagged fields} even if an older layout
- *     holds them
  */
-public record PutTopicCommand(Topic topic, boolean hasPlacement, boolean isTagged) implements Command<Topic> {
-
-    public PutTopicCommand {
-        hasPlacement |= TopicFields.Layout.of(topic.config(), isTagged) != TopicFields.Layout.BASIC;
-    }
-
-    public PutTopicCommand(Topic topic, boolean hasPlacement) {
-        this(topic, hasPlacement, false);
-    }
-
-    public PutTopicCommand(Topic topic) {
-        this(topic, false);
-    }
+public record PutTopicCommand(Topic topic) implements Command<Topic> {
 
     @Override
     public CommandType type() {
-        return switch (TopicFields.Layout.of(topic.config(), isTagged)) {
-            case TAGGED -> CommandType.PUT_TAGGED_TOPIC;
-            case DELETE_SETTLED -> CommandType.PUT_TOPIC_WITH_DELETE_SETTLED;
-            case TIERED -> CommandType.PUT_TIERED_TOPIC;
-            case LIFETIME -> CommandType.PUT_TOPIC_WITH_LIFETIME;
-            case BASIC -> hasPlacement ? CommandType.PUT_PLACED_TOPIC : CommandType.PUT_TOPIC;
-        };
+        return CommandType.PUT_TOPIC;
     }
 
     @Override
@@ -63,17 +40,15 @@ public record PutTopicCommand(Topic topic, boolean hasPlacement, boolean isTagge
         out.addInt32(topic.id());
         Fields.put(out, topic.name());
         out.addInt32(topic.partitions());
-        TopicFields.put(out, topic.config(), isTagged);
+        topic.config().pack(out);
         out.addInt32(topic.segmentBytes());
         Fields.put(out, topic.createdAt());
         out.addInt32(topic.shards());
-        if (hasPlacement) {
-            Fields.put(out, topic.placement().toBytes());
-        }
+        Fields.put(out, topic.placement().toBytes());
     }
 
     public static PutTopicCommand read(ByteBuffer source) {
-        Topic topic = new Topic(
+        return new PutTopicCommand(new Topic(
                 source.getInt(),
                 Fields.text(source),
                 source.getInt(),
@@ -81,7 +56,6 @@ public record PutTopicCommand(Topic topic, boolean hasPlacement, boolean isTagge
                 source.getInt(),
                 Fields.time(source),
                 source.getInt(),
-                Placement.fromBytes(Fields.bytes(source)));
-        return new PutTopicCommand(topic, true, true);
+                Placement.fromBytes(Fields.bytes(source))));
     }
 }

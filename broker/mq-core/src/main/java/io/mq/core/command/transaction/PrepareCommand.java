@@ -21,7 +21,7 @@ public record PrepareCommand(TransactionHeader header, long now, TransactionPart
 
     @Override
     public CommandType type() {
-        return parts.hasDeduplicationIds() ? CommandType.PREPARE_WITH_IDS : CommandType.PREPARE;
+        return CommandType.PREPARE;
     }
 
     @Override

@@ -22,7 +22,7 @@ public record TransactCommand(TransactionHeader header, long now, TransactionPar
 
     @Override
     public CommandType type() {
-        return parts.hasDeduplicationIds() ? CommandType.TRANSACT_WITH_IDS : CommandType.TRANSACT;
+        return CommandType.TRANSACT;
     }
 
     @Override

@@ -146,7 +146,7 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
                         .toList());
     }
 
-    boolean hasDeduplicationIds() {
+    private boolean hasDeduplicationIds() {
         return batches.stream().anyMatch(part -> part.id.isPresent());
     }
 

@@ -1,8 +1,6 @@
 package io.mq.core.message.group;
 
 import io.mq.core.message.Bounds;
-import io.mq.core.message.Packer;
-import io.mq.core.message.Unpacker;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -43,14 +41,5 @@ public record DeliveryLimits(double rate, int concurrency, Optional<GroupPause> 
     /** Returns the pause if it is in effect. */
     public Optional<GroupPause> activePause(InstantSource clock) {
         return pause.isEmpty() || pause.get().hasEndedAt(clock.millis()) ? Optional.empty() : pause;
-    }
-
-    public void pack(Packer out) {
-        out.add(Double.doubleToLongBits(rate)).add(concurrency).addOptional(pause, present -> present.pack(out));
-    }
-
-    public static DeliveryLimits unpack(Unpacker in) {
-        return new DeliveryLimits(
-                Double.longBitsToDouble(in.nextLong()), in.nextInt(), in.nextOptional(() -> GroupPause.unpack(in)));
     }
 }

@@ -35,7 +35,7 @@ public record GroupPause(Instant since, Optional<Instant> until) {
         out.add(since.toEpochMilli()).addOptional(until, end -> out.add(end.toEpochMilli()));
     }
 
-    static GroupPause unpack(Unpacker in) {
+    public static GroupPause unpack(Unpacker in) {
         Supplier<Instant> nextTime = () -> Instant.ofEpochMilli(in.nextLong());
         return new GroupPause(nextTime.get(), in.nextOptional(nextTime));
     }

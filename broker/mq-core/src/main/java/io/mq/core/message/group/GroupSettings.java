@@ -138,10 +138,6 @@ public final class GroupSettings {
         return kind() == GroupRecord.Kind.QUEUE;
     }
 
-    public boolean hasLimits() {
-        return !limits.equals(DeliveryLimits.NONE);
-    }
-
     /** Returns whether a setting that only queue groups have differs from its default. */
     public boolean hasQueueSettings() {
         return settingsIn(values).anyMatch(GroupSetting::isForQueues);

@@ -23,9 +23,6 @@ public final class TopicConfig {
     public static final long UNLIMITED = Long.MAX_VALUE;
     public static final TopicConfig DEFAULTS = new TopicConfig(new TreeMap<>());
 
-    /** The feature level of mq 0.5, whose tagged fields are the first layout that can hold a reset. */
-    private static final int RESET_LEVEL = 9;
-
     /** The checked values, by the tags of their settings. */
     private final SortedMap<Integer, Object> values;
 
@@ -121,7 +118,7 @@ public final class TopicConfig {
     public int level() {
         return values.keySet().stream()
                 .map(TopicSetting.FIELDS::of)
-                .mapToInt(setting -> resets(setting) ? Math.max(RESET_LEVEL, setting.level()) : setting.level())
+                .mapToInt(TopicSetting::level)
                 .max()
                 .orElse(0);
     }

@@ -3,10 +3,10 @@ package io.mq.core.state.group;
 import static io.mq.core.state.table.ColumnType.LONG;
 import static io.mq.core.state.table.ColumnType.TEXT;
 
+import io.mq.core.command.codec.SettingRows;
 import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.command.group.DeleteGroupRecordCommand;
 import io.mq.core.command.group.PutGroupRecordCommand;
-import io.mq.core.command.group.StoredGroupSettings;
 import io.mq.core.filter.Filter;
 import io.mq.core.message.group.GroupRecord;
 import io.mq.core.message.group.GroupSettings;
@@ -40,16 +40,16 @@ public final class GroupRecords implements StatePart {
                     GroupRecord::name,
                     row -> new GroupRecord(row.nextText(), GroupRecord.Kind.valueOf(row.nextText()), row.nextTime()));
 
-    public static final StateTable<String, StoredGroupSettings> SETTINGS =
-            StateTable.<String, StoredGroupSettings>named("group_settings")
-                    .key("group_name", TEXT, name -> name)
-                    .packedValue("settings", StoredGroupSettings::pack)
-                    .readAs(StoredRow::nextText, row -> StoredGroupSettings.unpack(row.nextPacked()));
+    public static final StateTable<String, GroupSettings> SETTINGS = StateTable.<String, GroupSettings>named(
+                    "group_settings")
+            .key("group_name", TEXT, name -> name)
+            .packedValue("settings", SettingRows::packGroup)
+            .readAs(StoredRow::nextText, row -> SettingRows.unpackGroup(row.nextPacked()));
 
     private final Map<String, GroupRecord> byName = new ConcurrentHashMap<>();
     private final TableChanges<String, GroupRecord> changes = new TableChanges<>();
     private final Map<String, Configured> configured = new ConcurrentHashMap<>();
-    private final TableChanges<String, StoredGroupSettings> changedSettings = new TableChanges<>();
+    private final TableChanges<String, GroupSettings> changedSettings = new TableChanges<>();
 
     private record Configured(GroupSettings settings, Filter filter) {
         Configured(GroupSettings settings) {
@@ -107,7 +107,7 @@ public final class GroupRecords implements StatePart {
             return false;
         }
         configured.put(name, new Configured(command.settings()));
-        changedSettings.put(name, command.stored());
+        changedSettings.put(name, command.settings());
         put(new GroupRecord(
                 name,
                 command.settings().kind(),
@@ -134,7 +134,7 @@ public final class GroupRecords implements StatePart {
     @Override
     public void load(StateImage image) {
         byName.putAll(image.rows(GROUPS));
-        image.rows(SETTINGS).forEach((name, row) -> configured.put(name, new Configured(row.settings())));
+        image.rows(SETTINGS).forEach((name, settings) -> configured.put(name, new Configured(settings)));
     }
 
     @Override

@@ -3,13 +3,13 @@ package io.mq.core.state.topic;
 import static io.mq.core.state.table.ColumnType.BYTES;
 import static io.mq.core.state.table.ColumnType.INT;
 
+import io.mq.core.command.codec.SettingRows;
 import io.mq.core.command.topic.AlterTopicCommand;
 import io.mq.core.command.topic.CreateTopicCommand;
 import io.mq.core.command.topic.CreateTopicCommand.Created;
 import io.mq.core.command.topic.DeleteTopicCommand;
 import io.mq.core.command.topic.MirrorTopicCommand;
 import io.mq.core.command.topic.PutTopicCommand;
-import io.mq.core.command.topic.TopicFields;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.Claim;
@@ -45,8 +45,8 @@ public final class Catalog implements StatePart {
     public static final StateTable<Integer, TopicConfig> LIFETIMES = StateTable.<Integer, TopicConfig>named(
                     "topic_lifetime")
             .key("topic_id", INT, id -> id)
-            .value("lifetime", BYTES, TopicFields::extendedToBytes)
-            .readAs(StoredRow::nextInt, row -> TopicFields.extendedFromBytes(row.nextBytes()));
+            .value("lifetime", BYTES, SettingRows::packTopic)
+            .readAs(StoredRow::nextInt, row -> SettingRows.unpackTopic(row.nextBytes()));
 
     private final List<StatePart> parts;
     private final Supplier<StateListener> listener;
@@ -217,7 +217,7 @@ public final class Catalog implements StatePart {
         for (StatePart part : parts) {
             part.addPartitions(topic, partitionsBefore);
         }
-        TopicConfig extended = TopicFields.extended(topic.config());
+        TopicConfig extended = SettingRows.extended(topic.config());
         boolean hadExtended =
                 find(topic.id()).filter(Catalog::hasExtendedSettings).isPresent();
         addToIndexes(topic);
@@ -233,7 +233,7 @@ public final class Catalog implements StatePart {
     }
 
     private static boolean hasExtendedSettings(Topic topic) {
-        return !TopicFields.extended(topic.config()).isEmpty();
+        return !SettingRows.extended(topic.config()).isEmpty();
     }
 
     private void addToIndexes(Topic topic) {
@@ -273,7 +273,7 @@ public final class Catalog implements StatePart {
                 .map(topic -> topic.with(image.rows(Placements.BY_TOPIC).getOrDefault(topic.id(), topic.placement())))
                 .map(topic -> topic.with(
                         topic.partitions(),
-                        TopicFields.basic(topic.config())
+                        SettingRows.basic(topic.config())
                                 .plus(image.rows(LIFETIMES).getOrDefault(topic.id(), TopicConfig.DEFAULTS))))
                 .toList();
     }

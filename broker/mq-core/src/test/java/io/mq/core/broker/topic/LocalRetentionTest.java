@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.broker.BrokerFixture;
-import io.mq.core.command.topic.TopicFields;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.topic.TopicConfig;
@@ -38,13 +37,12 @@ class LocalRetentionTest {
     }
 
     @Test
-    void changeOfOtherSettingsKeepsItAndKeepsTheReleasedEncoding() {
+    void changeOfOtherSettingsKeepsIt() {
         TopicConfig change = TopicConfig.DEFAULTS
                 .with(TopicSetting.TTL, Duration.ofHours(1))
                 .with(TopicSetting.KEEP_UNSETTLED, true);
 
         assertThat(TIERED.with(change).localRetention()).contains(Duration.ZERO);
-        assertThat(TopicFields.extendedToBytes(change)).hasSize(9);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.mq.core.message.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import io.mq.core.message.MessageId;
@@ -72,7 +71,7 @@ class TopicConfigTest {
     }
 
     @Test
-    void storedResetRemovesOnlyItsSettingAndNeedsTheTaggedLayout() {
+    void storedResetRemovesOnlyItsSetting() {
         TopicConfig change = bytes(5).withReset(TopicSetting.RETENTION);
         ByteBuffer stored = ByteBuffer.allocate(Packer.sizeOf(change::pack));
         change.pack(new Packer(stored));
@@ -81,7 +80,6 @@ class TopicConfigTest {
 
         assertThat(read).isEqualTo(change);
         assertThat(read.retention()).isEmpty();
-        assertThat(read.level()).isEqualTo(FeatureLevels.RELEASE_0_5);
         assertThat(retention(Duration.ofDays(1)).plus(messageMax(7)).with(read))
                 .isEqualTo(bytes(5).plus(messageMax(7)));
     }

@@ -1,4 +1,4 @@
-package io.mq.core.command.topic;
+package io.mq.core.command.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-class TopicFieldsTest {
+class TopicSettingRowsTest {
 
     @Test
     void checkpointRowCanHoldTaggedSettings() {
@@ -18,20 +18,37 @@ class TopicFieldsTest {
                 .with(TopicSetting.DELETE_SETTLED, true)
                 .with(TopicSetting.TTL, Duration.ofMillis(3));
 
-        byte[] row = TopicFields.extendedToBytes(config, TopicFields.Layout.TAGGED);
+        byte[] row = SettingRows.packTopic(config);
 
         assertThat(HexFormat.of().formatHex(row)).isEqualTo("7f0408060e02");
-        assertThat(TopicFields.extendedFromBytes(row)).isEqualTo(config);
+        assertThat(SettingRows.unpackTopic(row)).isEqualTo(config);
+    }
+
+    @Test
+    void rowsWithFixedLayoutsAreRead() {
+        TopicConfig expiring = TopicConfig.DEFAULTS
+                .with(TopicSetting.TTL, Duration.ofMillis(2))
+                .with(TopicSetting.KEEP_UNSETTLED, true);
+
+        assertThat(read("0000000000000002 01")).isEqualTo(expiring);
+        assertThat(read("0000000000000002 01 0000000000000003"))
+                .isEqualTo(expiring.withLocalRetention(Duration.ofMillis(3)));
+        assertThat(read("ffffffffffffffff ff ffffffffffffffff 01"))
+                .isEqualTo(TopicConfig.DEFAULTS.with(TopicSetting.DELETE_SETTLED, true));
+    }
+
+    private static TopicConfig read(String hex) {
+        return SettingRows.unpackTopic(HexFormat.of().parseHex(hex.replace(" ", "")));
     }
 
     @Test
     void unknownTagIsRejected() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> TopicFields.extendedFromBytes(HexFormat.of().parseHex("7f027e02")))
+                .isThrownBy(() -> SettingRows.unpackTopic(HexFormat.of().parseHex("7f027e02")))
                 .withMessage("topic setting 63 is unknown to this version of mq");
     }
 
-    /** The fixed layouts would drop any other setting, and a released node stops at an unknown tag. */
+    /** A released node stops at an unknown tag. */
     @Test
     void releasedFeatureLevelsGetNoNewSettings() {
         assertThat(TopicSetting.all().stream()

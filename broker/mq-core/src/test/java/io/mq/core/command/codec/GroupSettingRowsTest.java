@@ -1,10 +1,11 @@
-package io.mq.core.command.group;
+package io.mq.core.command.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.mq.core.command.CommandSamples;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.command.group.ConfigureGroupCommand;
 import io.mq.core.message.Packer;
 import io.mq.core.message.Unpacker;
 import io.mq.core.message.group.DeliveryLimits;
@@ -15,11 +16,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class StoredGroupSettingsTest {
+class GroupSettingRowsTest {
 
     /** The row that mq 0.5.0 writes for {@link CommandSamples#GROUP_SETTINGS}. */
     private static final String FIXED =
@@ -28,46 +28,43 @@ class StoredGroupSettingsTest {
     private static final String TAGGED =
             "00180202040a61203d203106c80108040a010c060e081002120a1480808080808080e07f160c18f6a1d5edee6600";
 
-    private static String hex(StoredGroupSettings stored) {
-        return HexFormat.of().formatHex(Packer.pack(stored::pack).array());
+    private static String hex(GroupSettings settings) {
+        return HexFormat.of()
+                .formatHex(
+                        Packer.pack(out -> SettingRows.packGroup(settings, out)).array());
     }
 
-    private static StoredGroupSettings read(String hex) {
-        return StoredGroupSettings.unpack(
+    private static GroupSettings read(String hex) {
+        return SettingRows.unpackGroup(
                 new Unpacker(ByteBuffer.wrap(HexFormat.of().parseHex(hex))));
     }
 
     @Test
-    void bothLayoutsKeepTheirBytes() {
-        Map.of(FIXED, false, TAGGED, true).forEach((bytes, isTagged) -> {
-            StoredGroupSettings stored = new StoredGroupSettings(CommandSamples.GROUP_SETTINGS, isTagged);
+    void taggedRowKeepsItsBytes() {
+        assertThat(hex(CommandSamples.GROUP_SETTINGS)).isEqualTo(TAGGED);
+        assertThat(read(TAGGED)).isEqualTo(CommandSamples.GROUP_SETTINGS);
+    }
 
-            assertThat(hex(stored)).isEqualTo(bytes);
-            assertThat(read(bytes)).isEqualTo(stored);
-        });
+    @Test
+    void rowsWithFixedLayoutsAreRead() {
+        assertThat(read(FIXED)).isEqualTo(CommandSamples.GROUP_SETTINGS);
+        assertThat(read("0a51554555450a61203d2031e0d403140ad00fc0cf2400a001"))
+                .isEqualTo(GroupSettings.DEFAULTS.asQueue().withFilter("a = 1"));
     }
 
     @Test
     void everySettingIsStoredAndRequiresItsLevel() {
         for (GroupSetting<?> setting : GroupSetting.all()) {
             GroupSettings sample = GroupChange.sample(setting);
-            ConfigureGroupCommand oldest = new ConfigureGroupCommand("g", Optional.empty(), sample, 0);
 
-            assertThat(oldest.requiredLevel()).as(setting.name()).isEqualTo(setting.level());
-            assertThat(read(hex(oldest.stored())).settings()).isEqualTo(sample);
-            assertThat(read(hex(new StoredGroupSettings(sample, true))).settings())
-                    .isEqualTo(sample);
+            assertThat(new ConfigureGroupCommand("g", Optional.empty(), sample, 0).requiredLevel())
+                    .as(setting.name())
+                    .isEqualTo(Math.max(FeatureLevels.RELEASE_0_6, setting.level()));
+            assertThat(read(hex(sample))).isEqualTo(sample);
         }
     }
 
-    @Test
-    void taggedCommandRequiresLevel10EvenWithUnlimitedAttempts() {
-        assertThat(new ConfigureGroupCommand("g", Optional.empty(), CommandSamples.GROUP_SETTINGS, 0, true)
-                        .requiredLevel())
-                .isEqualTo(FeatureLevels.RELEASE_0_6);
-    }
-
-    /** Otherwise a compare-and-set could succeed on a node of 0.5.0 and fail on this one. */
+    /** Otherwise a compare-and-set that 0.5.0 journaled could fail in a replay. */
     @Test
     void settingsWithTheSameFixedBytesAreEqual() {
         GroupSettings defaults = GroupSettings.DEFAULTS;
