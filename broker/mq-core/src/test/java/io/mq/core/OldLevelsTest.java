@@ -25,7 +25,7 @@ class OldLevelsTest {
 
     /** Offline tools that edit an old shard before it is raised, and the level that a node reports to its peers. */
     private static final List<String> OTHERS =
-            List.of("NewIdentity.java", "CatalogRepair.java", "ClusterNode.java", "NodeInfo.java");
+            List.of("NewIdentity.java", "CatalogRepair.java", "NodeStartup.java", "NodeInfo.java");
 
     @Test
     void onlyReadersOfOldDataNameALevelThatIsNoLongerWritten() throws IOException, IllegalAccessException {
