@@ -8,6 +8,7 @@ import io.mq.core.config.NodeSettings;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.Disk;
+import io.mq.core.file.DiskFile;
 import io.mq.core.state.access.AccessState;
 import io.mq.core.state.table.StateImage;
 import java.io.IOException;
@@ -38,7 +39,11 @@ public final class SignInGuard {
     /** Durably marks the data directory. The mark stays when sign-in is turned off, so that setting must stay too. */
     public static void mark(Disk disk, Path root) throws IOException {
         if (!disk.exists(root.resolve(MARKER))) {
-            disk.replace(root.resolve(MARKER), new byte[0]);
+            // Not through a temporary file, which a power cut could leave behind.
+            try (DiskFile marker = disk.create(root.resolve(MARKER))) {
+                marker.force();
+            }
+            disk.forceDirectory(root);
         }
     }
 
