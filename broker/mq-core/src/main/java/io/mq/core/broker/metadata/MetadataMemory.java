@@ -174,7 +174,7 @@ public final class MetadataMemory {
             long growth = MetadataSizes.TOPIC_BYTES + (long) partitions * MetadataSizes.PARTITION_BYTES;
             return state.topic(name).isPresent()
                     ? 0
-                    : reserve(Owner.of(MetadataKind.TOPICS), growth, Priority.OPERATOR);
+                    : reserve(Owner.of(MetadataKind.TOPICS), growth, Priority.ESTABLISHED);
         }
 
         @Override
@@ -183,7 +183,7 @@ public final class MetadataMemory {
                     .filter(topic -> partitions > topic.partitions())
                     .map(topic -> (partitions - topic.partitions()) * sizes.ofNewPartition(topic))
                     .orElse(0L);
-            return reserve(Owner.of(MetadataKind.TOPICS), growth, Priority.OPERATOR);
+            return reserve(Owner.of(MetadataKind.TOPICS), growth, Priority.ESTABLISHED);
         }
 
         @Override
@@ -307,7 +307,7 @@ public final class MetadataMemory {
         @Override
         public long reserveAccessEntry(AccessEntry.Type type, ToLongFunction<AccessPolicy> growth) {
             // Any user can create tokens, which must not keep administrators from adding access rules.
-            Priority priority = type == AccessEntry.Type.TOKEN ? Priority.NEW : Priority.OPERATOR;
+            Priority priority = type == AccessEntry.Type.TOKEN ? Priority.NEW : Priority.ESTABLISHED;
             return reserve(
                     Owner.of(MetadataKind.ACCESS),
                     growth.applyAsLong(shard.access().policy()),

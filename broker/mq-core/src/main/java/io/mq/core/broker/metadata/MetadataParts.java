@@ -3,50 +3,45 @@ package io.mq.core.broker.metadata;
 import io.mq.core.capacity.Fill;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Totals;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
- * Divides the metadata share by dynamic thresholds (Choudhury and Hahne, 1998): a part may use only a fraction of what the
- * other parts leave. So one part can have most of the share, but it is refused while smaller parts can still grow.
+ * Divides the metadata share by one rule, a dynamic threshold (Choudhury and Hahne, 1998): a {@link MetadataKind} may grow
+ * while it is smaller than ten times the free memory. So the largest kind is refused first, and smaller ones still grow.
  *
- * <p>Each {@link MetadataKind} is a part, of which a topic may use half of what the other topics leave.
- * An {@link Owner} topic that has a
- * sixteenth of the share is a part of its own, so that its size does not count against the rest of its kind.
+ * <p>The free memory is measured up to a ceiling above the share. Requests that cannot belong to a flood of new clients
+ * have a higher ceiling, so such a flood cannot take their memory.
  *
  * <p>Thread-safe.
  */
 final class MetadataParts {
 
-    /** Which of the requests for one part are refused first. */
     enum Priority {
         /** A client that has no state yet. */
-        NEW(8),
-        /** A client that adds to its state. */
-        ESTABLISHED(16),
-        /** Topics, users and rules. They may overfill the share by an eighth, so that floods cannot squeeze them out. */
-        OPERATOR(16);
-
-        private final int headroomDivisor;
-
-        Priority(int headroomDivisor) {
-            this.headroomDivisor = headroomDivisor;
-        }
-
-        long partOf(long available) {
-            return available - available / headroomDivisor;
-        }
-
-        long halfOf(long available) {
-            return available / 16 * (this == NEW ? 8 : 9);
-        }
+        NEW,
+        /** A client that adds to its state, or an operator who adds a topic, user or rule. */
+        ESTABLISHED
     }
+
+    private static final int FACTOR = 10;
+
+    /** The ceiling for new clients. With {@link #FACTOR}, it lets everything fit until the share is full. */
+    private static final int NEW_PERCENT = 110;
+
+    /** The ceiling for new clients of a topic for which their kind {@linkplain #kindBytesFor counts as} small. */
+    private static final int SMALL_TOPIC_PERCENT = 120;
+
+    /** The ceiling for established clients and small kinds, and so the most that metadata can grow to. */
+    private static final int TOP_PERCENT = 125;
+
+    /** The size up to which a kind is small. Seven such kinds fit between the lowest and the highest ceiling. */
+    private static final int SMALL_PERCENT = 2;
 
     private final MemoryAccount account;
 
@@ -55,9 +50,6 @@ final class MetadataParts {
 
     private final Totals<Owner> stored = new Totals<>();
     private final Totals<MetadataKind> usedByKind = new Totals<>();
-
-    /** Like {@link #usedByKind}, without the topics that are parts of their own. */
-    private final Totals<MetadataKind> pooled = new Totals<>();
 
     MetadataParts(MemoryAccount account) {
         this.account = account;
@@ -78,25 +70,25 @@ final class MetadataParts {
     }
 
     private boolean fits(Owner owner, long growth, Priority priority) {
-        for (Fill limit : limitsOf(owner, priority)) {
-            if (growth > limit.free()) {
-                return isGuaranteedToTopic(owner, growth);
-            }
-        }
-        return true;
+        // The first test is an upper bound of the second, which visits all owners.
+        return fits(owner, usedByKind.of(owner.kind()), growth, priority)
+                || fits(owner, kindBytesFor(owner, growth), growth, priority);
     }
 
-    /** Floods on several topics use up any fraction, so small topics may overfill the share by a sixteenth. */
-    private boolean isGuaranteedToTopic(Owner owner, long growth) {
-        long overdraft = Math.min(account.used() - account.limit(), pooled.of(owner.kind()));
-        return owner.isTopic()
-                && used.of(owner) + growth <= account.limit() / 512
-                && overdraft + growth <= account.limit() / 16
-                && growth <= freeWithOverdraft();
+    private boolean fits(Owner owner, long kindBytes, long growth, Priority priority) {
+        return limitsOf(owner, kindBytes, priority).stream().allMatch(limit -> growth <= limit.free());
     }
 
-    private long freeWithOverdraft() {
-        return account.limit() + account.limit() / 4 - account.used();
+    /**
+     * Returns the size of an owner's kind, in which no other owner counts for more than this one will have. So one topic's
+     * flood does not count against small topics, but a flood on many topics counts against each of them.
+     */
+    private long kindBytesFor(Owner owner, long growth) {
+        long size = used.of(owner) + growth;
+        return used.asMap().entrySet().stream()
+                .filter(each -> each.getKey().kind() == owner.kind())
+                .mapToLong(each -> Math.min(each.getValue(), size))
+                .sum();
     }
 
     synchronized void complete(Owner owner, long bytes, boolean isStored) {
@@ -126,62 +118,57 @@ final class MetadataParts {
     }
 
     private void add(Owner owner, long bytes) {
-        long before = pooledBytes(owner);
         used.add(owner, bytes);
         usedByKind.add(owner.kind(), bytes);
-        pooled.add(owner.kind(), pooledBytes(owner) - before);
         account.charge(bytes);
     }
 
-    private long pooledBytes(Owner owner) {
-        return isOwnPart(owner) ? 0 : used.of(owner);
+    private List<Fill> limitsOf(Owner owner, long kindBytes, Priority priority) {
+        Fill rule = new Fill(kindBytes, kindBytesMax(owner.kind(), kindBytes, priority));
+        if (!owner.kind().isLimitedToHalf()) {
+            return List.of(rule);
+        }
+        Fill half = new Fill(usedByKind.of(owner.kind()), half(priority));
+        return owner.isTopic()
+                ? List.of(rule, half, new Fill(used.of(owner), halfForOne(priority)))
+                : List.of(rule, half);
     }
 
-    private boolean isOwnPart(Owner owner) {
-        return owner.isTopic() && used.of(owner) >= account.limit() / 16;
+    private long kindBytesMax(MetadataKind kind, long kindBytes, Priority priority) {
+        if (priority == Priority.ESTABLISHED) {
+            return threshold(kindBytes, TOP_PERCENT);
+        }
+        long small = percentOfShare(SMALL_PERCENT);
+        int whileSmall = usedByKind.of(kind) <= small ? TOP_PERCENT : SMALL_TOPIC_PERCENT;
+        return Math.max(threshold(kindBytes, NEW_PERCENT), Math.min(small, threshold(kindBytes, whileSmall)));
     }
 
-    private List<Fill> limitsOf(Owner owner, Priority priority) {
-        long own = used.of(owner);
-        Fill part = part(isOwnPart(owner) ? own : pooled.of(owner.kind()), priority);
-        List<Fill> limits = new ArrayList<>(List.of(part));
-        if (owner.isTopic() && !isOwnPart(owner)) {
-            limits.add(new Fill(own, priority.halfOf(own + Math.max(0, part.free()))));
-        }
-        if (owner.kind().isLimitedToHalf()) {
-            limits.add(new Fill(usedByKind.of(owner.kind()), half(priority)));
-            if (owner.isTopic()) {
-                limits.add(new Fill(own, half(priority) / 4 * 3));
-            }
-        }
-        return limits;
+    /** Returns the size at which a growing kind would be {@link #FACTOR} times the memory that is then free. */
+    private long threshold(long kindBytes, int ceilingPercent) {
+        long free = percentOfShare(ceilingPercent) - account.used();
+        return Math.max(0, (kindBytes + free) * FACTOR / (FACTOR + 1));
+    }
+
+    private long percentOfShare(int percent) {
+        return (account.limit() * percent + 99) / 100;
     }
 
     /** Returns the limit of a kind that is {@linkplain MetadataKind#isLimitedToHalf limited to half} of the share. */
     long half(Priority priority) {
-        return priority.halfOf(account.limit());
+        return account.limit() / 16 * (priority == Priority.NEW ? 8 : 9);
     }
 
-    /**
-     * A part is guaranteed 7/8 of 1/28, or 1/32 of the share, even if the others fill it, as data from a larger heap or an
-     * earlier release can. Together, the guarantees can exceed the share by a quarter.
-     */
-    private Fill part(long bytes, Priority priority) {
-        long left = account.limit() - account.used() + bytes;
-        long available = priority == Priority.OPERATOR ? Math.min(account.limit(), left + account.limit() / 8) : left;
-        long max = priority.partOf(Math.max(available, account.limit() / 28));
-        return new Fill(bytes, Math.max(0, Math.min(max, bytes + freeWithOverdraft())));
+    /** Returns how much of {@link #half} one topic or user may have. */
+    long halfForOne(Priority priority) {
+        return half(priority) / 4 * 3;
     }
 
     /** Returns the limit of a kind that is closest to refusing. */
     Fill fullest(MetadataKind kind, Priority priority) {
-        List<Owner> owners = Stream.concat(Stream.of(Owner.of(kind)), largestTopic(kind).stream())
-                .toList();
+        Owner largest = largestTopic(kind).orElse(Owner.of(kind));
         synchronized (this) {
-            return owners.stream()
-                    .flatMap(owner -> limitsOf(owner, priority).stream())
-                    .max(Comparator.comparingDouble(Fill::ratio))
-                    .orElseThrow();
+            return Collections.max(
+                    limitsOf(largest, usedByKind.of(kind), priority), Comparator.comparingDouble(Fill::ratio));
         }
     }
 

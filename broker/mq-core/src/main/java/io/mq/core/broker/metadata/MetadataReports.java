@@ -40,8 +40,7 @@ final class MetadataReports {
                 "delete what is no longer used",
                 () -> Stream.of(MetadataKind.values()).map(kind -> new Holder(kind.content(), parts.usedBy(kind))));
         for (MetadataKind kind : MetadataKind.values()) {
-
-            Priority lowest = kind == MetadataKind.TOPICS ? Priority.OPERATOR : Priority.NEW;
+            Priority lowest = kind == MetadataKind.TOPICS ? Priority.ESTABLISHED : Priority.NEW;
             var description = account.describePart(kind.label(), kind.content(), kind.advice());
             kinds.put(
                     kind,
@@ -91,7 +90,7 @@ final class MetadataReports {
     }
 
     private long userLimit(MetadataKind kind, Priority priority) {
-        return kind == MetadataKind.CLAIMS ? account.limit() / 4 : parts.half(priority) / 4 * 3;
+        return kind == MetadataKind.CLAIMS ? account.limit() / 4 : parts.halfForOne(priority);
     }
 
     /** Anonymous callers have no limit of their own, as they have no quota. */

@@ -230,10 +230,10 @@ class MetadataMemoryTest {
         assertThat(sizes.measure().of(groups)).isGreaterThan(idle);
     }
 
-    /** Leaves 1 MiB, which is quick to fill. */
+    /** Leaves new clients 1 MiB, which is quick to fill. */
     private void shrinkShare() {
         MemoryAccount account = broker.memory().account(Share.METADATA);
-        account.charge(account.limit() - (1 << 20));
+        account.charge(account.limit() + account.limit() / 10 - (1 << 20));
     }
 
     private void publishFromKafka(String name, long producerId) {

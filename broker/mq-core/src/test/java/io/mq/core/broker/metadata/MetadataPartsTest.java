@@ -39,7 +39,7 @@ class MetadataPartsTest {
                 .map(Owner::of)
                 .forEach(this::flood);
 
-        assertThat(flood(Owner.of(bystander))).isGreaterThanOrEqualTo(LIMIT / 32 - STEP);
+        assertThat(flood(Owner.of(bystander))).isGreaterThanOrEqualTo(LIMIT / 50 - STEP);
     }
 
     @ParameterizedTest
@@ -51,8 +51,8 @@ class MetadataPartsTest {
             flood(new Owner(kinds.get(random.nextInt(kinds.size())), random.nextInt(30)));
         }
 
-        assertThat(account.used()).isLessThanOrEqualTo(LIMIT + 6 * LIMIT / 32);
-        assertThat(flood(Owner.of(MetadataKind.TOPICS))).isGreaterThanOrEqualTo(LIMIT / 32 - STEP);
+        assertThat(account.used()).isLessThanOrEqualTo(LIMIT / 5 * 6);
+        assertThat(flood(Owner.of(MetadataKind.TOPICS))).isGreaterThanOrEqualTo(LIMIT / 50 - STEP);
     }
 
     @Test
@@ -66,7 +66,7 @@ class MetadataPartsTest {
 
     @Test
     void floodsOfTwoKindsLeaveRoomForOtherTopicsOfBoth() {
-        assertThat(flood(new Owner(MetadataKind.PRODUCERS, 1))).isEqualTo(LIMIT / 8 * 7);
+        assertThat(flood(new Owner(MetadataKind.PRODUCERS, 1))).isEqualTo(LIMIT);
         flood(new Owner(MetadataKind.GROUPS, 2));
 
         assertThat(flood(new Owner(MetadataKind.PRODUCERS, 3))).isGreaterThan(LIMIT / 128);
@@ -76,13 +76,13 @@ class MetadataPartsTest {
     @Test
     void topicsAboveTheirGuaranteeStillGrowWhenFloodsHaveFilledTheShare() {
         Owner topics = Owner.of(MetadataKind.TOPICS);
-        assertThat(parts.tryReserve(topics, LIMIT / 4, Priority.OPERATOR)).isTrue();
+        assertThat(parts.tryReserve(topics, LIMIT / 4, Priority.ESTABLISHED)).isTrue();
         for (int topic = 1; topic < 10; topic++) {
             flood(new Owner(MetadataKind.PRODUCERS, topic));
             flood(new Owner(MetadataKind.GROUPS, topic));
         }
 
-        assertThat(parts.tryReserve(topics, LIMIT / 32, Priority.OPERATOR)).isTrue();
+        assertThat(parts.tryReserve(topics, LIMIT / 32, Priority.ESTABLISHED)).isTrue();
     }
 
     @Test
@@ -92,8 +92,42 @@ class MetadataPartsTest {
             flood(new Owner(MetadataKind.GROUPS, topic));
         }
 
-        assertThat(flood(new Owner(MetadataKind.PRODUCERS, 99))).isGreaterThanOrEqualTo(LIMIT / 512);
-        assertThat(flood(new Owner(MetadataKind.GROUPS, 99))).isGreaterThanOrEqualTo(LIMIT / 512);
+        assertThat(flood(new Owner(MetadataKind.PRODUCERS, 99))).isGreaterThanOrEqualTo(LIMIT / 1024);
+        assertThat(flood(new Owner(MetadataKind.GROUPS, 99))).isGreaterThanOrEqualTo(LIMIT / 1024);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void everythingFitsUntilTheShareIsFull(int seed) {
+        Random random = new Random(seed);
+        List<Owner> owners = Stream.of(MetadataKind.values())
+                .filter(kind -> !kind.isLimitedToHalf())
+                .flatMap(kind -> Stream.of(Owner.of(kind), new Owner(kind, 1), new Owner(kind, 2)))
+                .toList();
+
+        while (account.used() < LIMIT) {
+            Owner owner = owners.get(random.nextInt(owners.size()));
+            assertThat(parts.tryReserve(owner, 1 + random.nextLong(LIMIT - account.used()), Priority.NEW))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void floodOnManyTopicsLeavesRoomForOtherKinds() {
+        int refusals = 0;
+        for (int topic = 0; refusals < 200; topic = (topic + 1) % 200) {
+            refusals = parts.tryReserve(new Owner(MetadataKind.GROUPS, topic), STEP, Priority.NEW) ? 0 : refusals + 1;
+        }
+
+        assertThat(flood(Owner.of(MetadataKind.CLAIMS))).isGreaterThan(LIMIT / 16);
+    }
+
+    @Test
+    void existingClientsOfAFloodedTopicStillGrow() {
+        Owner flooded = new Owner(MetadataKind.GROUPS, 1);
+        flood(flooded);
+
+        assertThat(parts.tryReserve(flooded, LIMIT / 16, Priority.ESTABLISHED)).isTrue();
     }
 
     @Test
