@@ -1,7 +1,6 @@
 package io.mq.cluster.ratis;
 
 import io.mq.cluster.ratisfixes.Payloads;
-import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
@@ -119,12 +118,12 @@ public final class RaftLogSalvage {
         if (isObsolete) {
             return;
         }
-        Optional<List<Command<?>>> commands = entry.hasStateMachineLogEntry()
-                ? content(entry).map(ByteString::toByteArray).flatMap(JournalSalvage::decode)
-                : Optional.of(List.of());
-        if (commands.isPresent()) {
-            visitor.visit(index, commands.get());
-        } else {
+        if (!entry.hasStateMachineLogEntry()) {
+            visitor.visit(index, List.of());
+            return;
+        }
+        Optional<ByteString> content = content(entry);
+        if (content.isEmpty() || !JournalSalvage.tryVisit(index, content.get().toByteArray(), visitor)) {
             damaged(index, "the content of Raft entry %d is damaged or missing".formatted(index));
         }
     }

@@ -1,7 +1,10 @@
 package io.mq.core.command;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.message.Place;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The state machine to which a journal applies its commands, in journal order.
@@ -33,6 +36,14 @@ public interface StateMachine {
      * Applies a command and returns its result. {@code index} is the command's {@linkplain LogPosition journal index}.
      */
     <R> R apply(long index, Command<R> command);
+
+    /** Passes a receipt for every batch that is stored from now on, while its command is being applied. */
+    default void sendReceiptsTo(Consumer<Receipt> journal) {}
+
+    /** Returns the end offset of every log that has ever had a message. */
+    default List<Place> logEnds() {
+        return List.of();
+    }
 
     /** Called after all commands of a Raft log entry have been applied, with the entry's checksum. */
     default void entryApplied(long index, int crc) {}

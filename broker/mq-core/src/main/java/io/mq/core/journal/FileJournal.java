@@ -3,6 +3,7 @@ package io.mq.core.journal;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
+import io.mq.core.command.Receipts;
 import io.mq.core.command.StateMachine;
 import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.PlacedAppendCommand;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
@@ -34,9 +36,19 @@ public final class FileJournal extends QueuedJournal {
 
     private static final Logger LOG = System.getLogger(FileJournal.class.getName());
 
+    /** Keeps the block buffer from growing again for each full group commit that has a few more receipts. */
+    private static final int BUFFER_SLACK_BYTES = 16 << 10;
+
     private final JournalConfig config;
     private final JournalListener listener;
     private final JournalFiles files;
+    private final PendingReceipts receipts;
+
+    /** The sequence number of the last file that got the logs' ends. Used only by the writer thread. */
+    private long fileWithEnds;
+
+    /** The index that followed the last {@link #writeReceiptsAlone}. Used only by the writer thread. */
+    private long idleIndex;
 
     /** The index that the next command gets. Used only by the writer thread. */
     private long nextIndex;
@@ -59,6 +71,8 @@ public final class FileJournal extends QueuedJournal {
         this.listener = listener;
         this.files = files;
         this.nextIndex = nextIndex;
+        this.idleIndex = nextIndex;
+        this.receipts = PendingReceipts.of(stateMachine, nextIndex - 1);
         this.blockBuffer = newBlockBuffer(JournalBlock.padded(config.groupCommitBytesMax()));
     }
 
@@ -134,8 +148,47 @@ public final class FileJournal extends QueuedJournal {
     private void runViews() {
         while (queue.peek() instanceof View<?> next) {
             queue.poll();
+            writeReceiptsAlone();
             next.run(LogPosition.of(nextIndex - 1));
         }
+    }
+
+    /**
+     * Writes the last receipts of an idle journal, which has no next block for them. Every checkpoint and every shutdown
+     * runs a view, and so gets here. This block needs no fsync: the next group commit overwrites it and repeats its
+     * receipts, so still only the last block can be torn.
+     */
+    private void writeReceiptsAlone() {
+        if (idleIndex == nextIndex || !isHealthy()) {
+            return;
+        }
+        idleIndex = nextIndex;
+        Optional<Receipts> unsent =
+                receipts.unsent().filter(last -> !last.stored().isEmpty());
+        JournalFile file = files.current();
+        ByteBuffer block = JournalBlock.withoutCommands(
+                file.salt(), nextIndex, JournalBlock.COMMANDS, PendingReceipts.encode(unsent, Integer.MAX_VALUE));
+        try {
+            if (unsent.isPresent() && file.hasSpaceFor(block.remaining())) {
+                file.writeAtEnd(block);
+            }
+        } catch (IOException e) {
+            stop(e);
+        }
+    }
+
+    /** Returns the encoded receipts for the next block, which must still fit into an empty file. */
+    private ByteBuffer receiptsFor(GroupCommit groupCommit) {
+        int roomBytes = config.commandBytesMax() - groupCommit.blockBytes();
+        Optional<Receipts> unsent = receipts.unsent();
+        if (unsent.isPresent() && fileWithEnds != files.current().sequence()) {
+            fileWithEnds = files.current().sequence();
+            ByteBuffer withEnds = unsent.get().withEnds(stateMachine.logEnds()).encode();
+            if (withEnds.remaining() <= roomBytes) {
+                return withEnds;
+            }
+        }
+        return PendingReceipts.encode(unsent, roomBytes);
     }
 
     /**
@@ -149,12 +202,15 @@ public final class FileJournal extends QueuedJournal {
         }
         List<Runnable> completions;
         try {
+            groupCommit.carry(receiptsFor(groupCommit));
             if (!files.ensureSpaceFor(groupCommit.blockBytes(), nextIndex)) {
                 fail(groupCommit, JournalErrors.diskFull());
                 return;
             }
             completions = groupCommit.isPlaced() ? placeAndPersist(groupCommit) : persistAndApply(groupCommit);
             nextIndex += groupCommit.size();
+            receipts.recorded(groupCommit.receipts());
+            receipts.applied(nextIndex - 1);
             isRevealed = stateMachine.reveal();
         } catch (IOException | RuntimeException | Error e) {
             stop(e);
@@ -196,7 +252,7 @@ public final class FileJournal extends QueuedJournal {
      */
     private void encode(GroupCommit groupCommit, UnaryOperator<Command<?>> form) {
         if (groupCommit.blockBytes() > blockBuffer.capacity()) {
-            blockBuffer = newBlockBuffer(groupCommit.blockBytes());
+            blockBuffer = newBlockBuffer(groupCommit.blockBytes() + BUFFER_SLACK_BYTES);
         }
         blockBuffer.clear();
         JournalBlock.begin(blockBuffer);
@@ -208,7 +264,14 @@ public final class FileJournal extends QueuedJournal {
     /** Writes the block buffer to the current journal file and fsyncs the file. */
     private void persist(GroupCommit groupCommit, long placedBytes, long placeNanos) throws IOException {
         JournalFile file = files.current();
-        JournalBlock.finish(blockBuffer, 0, file.salt(), nextIndex, JournalBlock.COMMANDS, groupCommit.size());
+        JournalBlock.finish(
+                blockBuffer,
+                0,
+                file.salt(),
+                nextIndex,
+                JournalBlock.COMMANDS,
+                groupCommit.size(),
+                groupCommit.receipts());
         int size = blockBuffer.flip().remaining();
         file.append(blockBuffer);
         long start = System.nanoTime();

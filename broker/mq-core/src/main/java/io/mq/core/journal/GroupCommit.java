@@ -1,7 +1,9 @@
 package io.mq.core.journal;
 
+import io.mq.core.command.Receipts;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.BrokerException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,6 +22,7 @@ final class GroupCommit {
     private int bytes = JournalBlock.HEADER_BYTES;
     private long commandBytes;
     private boolean hasAppendsOnly = true;
+    private ByteBuffer receipts = ByteBuffer.allocate(0);
 
     /**
      * Creates an empty group commit.
@@ -60,6 +63,15 @@ final class GroupCommit {
         return hasAppendsOnly && bytes >= placedBytesMin;
     }
 
+    /** Adds the encoded {@link Receipts} of earlier commands, which do not count towards the size limit. */
+    void carry(ByteBuffer encoded) {
+        receipts = encoded;
+    }
+
+    ByteBuffer receipts() {
+        return receipts;
+    }
+
     boolean isEmpty() {
         return entries.isEmpty();
     }
@@ -73,11 +85,11 @@ final class GroupCommit {
     }
 
     /**
-     * Returns the size of the journal block for these commands, including padding. Batches count with their full size,
+     * Returns the size of the journal block with its receipts and padding. Batches count with their full size,
      * even if only their headers will be journaled.
      */
     int blockBytes() {
-        return JournalBlock.padded(bytes);
+        return JournalBlock.padded(bytes + receipts.remaining());
     }
 
     /** Applies the commands with consecutive indexes, and returns the actions that complete their futures. */

@@ -1,11 +1,13 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
+import io.mq.core.command.Receipts;
 import io.mq.core.command.codec.CommandCodec;
 import io.mq.core.file.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import java.util.zip.CRC32C;
 
@@ -23,8 +25,9 @@ import java.util.zip.CRC32C;
  * <tr><td>24</td><td>4</td><td>length of the body</td></tr>
  * <tr><td>28</td><td>4</td><td>kind: 0 commands, 1 start of file, 2 end of file</td></tr>
  * <tr><td>32</td><td>4</td><td>number of commands</td></tr>
- * <tr><td>36</td><td>4</td><td>0</td></tr>
- * <tr><td>40</td><td></td><td>body: for each command, a 4-byte length and the {@link CommandCodec} encoding</td></tr>
+ * <tr><td>36</td><td>4</td><td>length of the receipts; 0 before feature level 11</td></tr>
+ * <tr><td>40</td><td></td><td>body: for each command, a 4-byte length and the {@link CommandCodec} encoding; then
+ * the {@link Receipts} of earlier commands</td></tr>
  * </table>
  *
  * <p>See {@link JournalReplay} for the recovery rule.
@@ -44,6 +47,7 @@ final class JournalBlock {
     private static final int LENGTH_AT = 24;
     private static final int KIND_AT = 28;
     private static final int COUNT_AT = 32;
+    private static final int RECEIPTS_LENGTH_AT = 36;
 
     private final ByteBuffer bytes;
 
@@ -72,16 +76,17 @@ final class JournalBlock {
         target.putInt(at, target.position() - at - Integer.BYTES);
     }
 
-    /** Fills in the header of the block that spans from {@code at} to the buffer's position, and pads the block. */
-    static void finish(ByteBuffer target, int at, long salt, long firstIndex, int kind, int count) {
-        int end = target.position();
+    /** Adds the encoded receipts to the block that starts at {@code at}, fills in its header, and pads it. */
+    static void finish(
+            ByteBuffer target, int at, long salt, long firstIndex, int kind, int count, ByteBuffer receipts) {
+        int end = target.put(receipts.duplicate()).position();
         target.putInt(at, MAGIC);
         target.putLong(at + SALT_AT, salt);
         target.putLong(at + FIRST_INDEX_AT, firstIndex);
         target.putInt(at + LENGTH_AT, end - at - HEADER_BYTES);
         target.putInt(at + KIND_AT, kind);
         target.putInt(at + COUNT_AT, count);
-        target.putInt(at + COUNT_AT + 4, 0);
+        target.putInt(at + RECEIPTS_LENGTH_AT, receipts.remaining());
         target.putInt(at + CRC_AT, crcOf(target, at, end));
         while ((target.position() - at) % 8 != 0) {
             target.put((byte) 0);
@@ -90,9 +95,14 @@ final class JournalBlock {
 
     /** Creates a block without commands, which marks the start or the end of a file. */
     static ByteBuffer mark(long salt, long nextIndex, int kind) {
-        ByteBuffer block = ByteBuffer.allocate(HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        return withoutCommands(salt, nextIndex, kind, ByteBuffer.allocate(0));
+    }
+
+    static ByteBuffer withoutCommands(long salt, long nextIndex, int kind, ByteBuffer receipts) {
+        ByteBuffer block =
+                ByteBuffer.allocate(padded(HEADER_BYTES + receipts.remaining())).order(ByteOrder.LITTLE_ENDIAN);
         begin(block);
-        finish(block, 0, salt, nextIndex, kind, 0);
+        finish(block, 0, salt, nextIndex, kind, 0, receipts);
         return block.flip();
     }
 
@@ -148,6 +158,16 @@ final class JournalBlock {
     /** Returns the checksum stored in the block that starts at the position of a little-endian buffer. */
     static int crc(ByteBuffer block) {
         return block.getInt(block.position() + CRC_AT);
+    }
+
+    /** Returns the encoded receipts of an intact block without padding, from a buffer's position to its limit. */
+    static ByteBuffer receiptsOf(ByteBuffer block) {
+        int length = block.slice().order(ByteOrder.LITTLE_ENDIAN).getInt(RECEIPTS_LENGTH_AT);
+        return block.slice(block.limit() - length, length);
+    }
+
+    Optional<Receipts> receipts() {
+        return Optional.of(receiptsOf(bytes)).filter(ByteBuffer::hasRemaining).map(Receipts::decode);
     }
 
     int kind() {

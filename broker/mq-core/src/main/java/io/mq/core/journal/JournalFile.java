@@ -165,6 +165,11 @@ final class JournalFile implements Closeable {
         position += size;
     }
 
+    /** Writes a block that the next {@link #append} overwrites. */
+    void writeAtEnd(ByteBuffer block) throws IOException {
+        file.writeFully(block, position);
+    }
+
     void force() throws IOException {
         file.force();
     }

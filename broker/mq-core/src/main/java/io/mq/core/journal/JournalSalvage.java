@@ -1,6 +1,7 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
+import io.mq.core.command.Receipts;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.CorruptFileException;
@@ -24,6 +25,9 @@ public final class JournalSalvage {
     @FunctionalInterface
     public interface Visitor {
         void visit(long index, List<Command<?>> commands) throws IOException;
+
+        /** Receives the receipts of a block, before its commands. */
+        default void visit(Receipts receipts) {}
     }
 
     /** Returns why a node would refuse this journal after a checkpoint at {@code appliedIndex}, if it would. */
@@ -64,6 +68,7 @@ public final class JournalSalvage {
                 at = JournalReplay.nextBlockCandidate(file, at + 8, end, salt);
                 continue;
             }
+            block.receipts().ifPresent(visitor::visit);
             long index = block.firstIndex();
             for (Command<?> command : commandsOf(block)) {
                 visitor.visit(index++, List.of(command));
@@ -72,10 +77,15 @@ public final class JournalSalvage {
         }
     }
 
-    /** Decodes a Raft entry, or returns empty if it is damaged. The commands refer to the given array. */
-    public static Optional<List<Command<?>>> decode(byte[] entry) {
-        return Optional.ofNullable(JournalBlock.parse(ByteBuffer.wrap(entry).order(ByteOrder.LITTLE_ENDIAN), 0))
-                .map(JournalSalvage::commandsOf);
+    /** Visits a Raft entry, or returns false if it is damaged. The commands refer to the given array. */
+    public static boolean tryVisit(long index, byte[] entry, Visitor visitor) throws IOException {
+        JournalBlock block = JournalBlock.parse(ByteBuffer.wrap(entry).order(ByteOrder.LITTLE_ENDIAN), 0);
+        if (block == null) {
+            return false;
+        }
+        block.receipts().ifPresent(visitor::visit);
+        visitor.visit(index, commandsOf(block));
+        return true;
     }
 
     private static List<Command<?>> commandsOf(JournalBlock block) {

@@ -45,8 +45,8 @@ public final class Proposal {
         ByteBuffer entry = ByteBuffer.allocate(groupCommit.blockBytes()).order(ByteOrder.LITTLE_ENDIAN);
         JournalBlock.begin(entry);
         groupCommit.entries().forEach(each -> JournalBlock.add(entry, each.command()));
-        int size = entry.position();
-        JournalBlock.finish(entry, 0, 0, 0, JournalBlock.COMMANDS, groupCommit.size());
+        int size = entry.position() + groupCommit.receipts().remaining();
+        JournalBlock.finish(entry, 0, 0, 0, JournalBlock.COMMANDS, groupCommit.size(), groupCommit.receipts());
         return entry.flip().limit(size).asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);
     }
 

@@ -34,6 +34,7 @@ public final class RaftJournal extends QueuedJournal {
 
     private final RaftJournalConfig config;
     private final JournalListener listener;
+    private final PendingReceipts receipts;
     private final Semaphore inFlightPermits;
     private final Set<Proposal> inFlight = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesWritten = new AtomicLong();
@@ -63,6 +64,7 @@ public final class RaftJournal extends QueuedJournal {
         this.config = config;
         this.applied = applied;
         this.listener = listener;
+        this.receipts = PendingReceipts.of(stateMachine, applied.index());
         this.inFlightPermits = new Semaphore(config.entriesInFlightMax());
     }
 
@@ -96,7 +98,7 @@ public final class RaftJournal extends QueuedJournal {
                 continue;
             }
             inFlightPermits.acquireUninterruptibly();
-            GroupCommit groupCommit = queue.pollInto(new GroupCommit(config.entryBytesMax(), Integer.MAX_VALUE));
+            GroupCommit groupCommit = queue.pollInto(new GroupCommit(commandRoomBytes(), Integer.MAX_VALUE));
             if (!groupCommit.isEmpty()) {
                 propose(groupCommit);
                 continue;
@@ -113,6 +115,12 @@ public final class RaftJournal extends QueuedJournal {
                 queue.sleep(null);
             }
         }
+    }
+
+    /** Leaves room for the receipts, or a steady load would fill every entry without them. */
+    private int commandRoomBytes() {
+        int largest = config.largestEntryBytes();
+        return Math.min(config.entryBytesMax(), Math.max(largest / 2, largest - receipts.bytesMax()));
     }
 
     private void view(View<?> next) {
@@ -139,8 +147,12 @@ public final class RaftJournal extends QueuedJournal {
             groupCommit.refuse(JournalErrors.failed(failure));
             return;
         }
+        int roomBytes = config.largestEntryBytes() - groupCommit.blockBytes();
+        groupCommit.carry(PendingReceipts.encode(receipts.unsent(), roomBytes));
+        receipts.sent(groupCommit.receipts());
         Proposal[] self = new Proposal[1];
         Runnable onSettled = () -> {
+            receipts.resendIfLost(groupCommit.receipts());
             inFlight.remove(self[0]);
             queue.releaseCapacity(groupCommit);
         };
@@ -262,6 +274,8 @@ public final class RaftJournal extends QueuedJournal {
                 try {
                     List<Runnable> completions = application.get();
                     stateMachine.entryApplied(position.index(), JournalBlock.crc(entry));
+                    receipts.recorded(JournalBlock.receiptsOf(entry));
+                    receipts.applied(position.index());
                     applied = position;
                     bytesWritten.addAndGet(entry.remaining());
                     reveal();
@@ -298,6 +312,7 @@ public final class RaftJournal extends QueuedJournal {
                     stop(e);
                     throw e;
                 }
+                receipts.restartAfter(position.index());
                 applied = position;
                 isRevealed = true;
             }

@@ -84,7 +84,8 @@ final class CatalogRepair {
         }
         for (ShardDraft shard : shards) {
             JournaledBatches batches = new JournaledBatches(shard.image());
-            shard.forEachStranded(command -> batches.of(command, false)
+            shard.forEachStranded(command -> batches.of(command)
+                    .orElse(List.of())
                     .forEach(found -> addLog(found.log().main(), shard.number())));
         }
         tiered.forEach(log -> topics.computeIfPresent(log.topicId(), (id, topic) -> widen(topic, log.partition() + 1)));

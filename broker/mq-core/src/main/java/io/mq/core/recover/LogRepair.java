@@ -57,6 +57,8 @@ final class LogRepair {
     private long knownEnd;
     private long withoutKey;
     private long fromJournal;
+    private Range unconfirmed = new Range(0, 0);
+    private long unplaced;
 
     /** Intact batches that are adjacent in a file and in their offsets. */
     private record Run(Range offsets, long position, int bytes, long maxTimeMillis, boolean isEncrypted) {
@@ -89,6 +91,8 @@ final class LogRepair {
      * @param uploads the files of the tiered segments that the store lacks, by object name
      * @param withoutKey the number of lost messages that are intact, but whose topic key is lost
      * @param fromJournal the number of messages that were copied from the journal outside the replay
+     * @param unconfirmed the offsets of the messages among those that have no receipt
+     * @param unplaced the number of messages in the journal that may have been stored at unknown, later offsets
      */
     record Result(
             LogState recorded,
@@ -97,7 +101,9 @@ final class LogRepair {
             Map<String, Path> uploads,
             List<Range> lost,
             long withoutKey,
-            long fromJournal) {
+            long fromJournal,
+            Range unconfirmed,
+            long unplaced) {
 
         List<Range> kept() {
             return new Range(state.start(), state.end()).without(lost);
@@ -299,18 +305,6 @@ final class LogRepair {
         return known().without(stored());
     }
 
-    /** Returns the time of the log's last batch if it is local. After a clock step, that is not the latest time. */
-    long lastTimeMillis() throws IOException {
-        return endsLocally() ? lastTimeMillis(segments.lastKey(), knownEnd) : maxTimeMillis();
-    }
-
-    private long lastTimeMillis(long baseOffset, long endOffsetMax) throws IOException {
-        AtomicLong last = new AtomicLong(maxTimeMillis());
-        SegmentSalvage.scan(
-                disk, file(baseOffset), endOffsetMax, (batch, position) -> last.set(batch.appendTimeMillis()));
-        return last.get();
-    }
-
     private long maxTimeMillis() {
         return LongStream.concat(
                         segments.values().stream().mapToLong(Run::maxTimeMillis),
@@ -318,49 +312,37 @@ final class LogRepair {
                 .reduce(recorded.maxTimeMillis(), Math::max);
     }
 
-    /** Returns the time of the last batch among the offsets that compaction has passed, if there is one. */
-    OptionalLong lastCleanedTimeMillis() throws IOException {
-        Long base = segments.lowerKey(versions.cleanedEnd());
-        return base == null ? OptionalLong.empty() : OptionalLong.of(lastTimeMillis(base, versions.cleanedEnd()));
+    long recordedEnd() {
+        return recorded.end();
     }
 
-    private boolean endsLocally() {
-        return !segments.isEmpty() && segments.lastEntry().getValue().offsets.end() == knownEnd;
-    }
-
-    boolean endsInTier() {
-        return !tiered.isEmpty() && tiered.get(tiered.size() - 1).endOffset() == knownEnd;
-    }
-
-    /**
-     * Visits at least the batches at the log's end, and those that were appended since the given time and are local or
-     * next to a gap. A batch may be visited twice.
-     */
-    void forEachBatchSince(long timeMillis, SegmentCopies copies, Consumer<RecordBatch> visitor) throws IOException {
-        for (Run run : segments.values()) {
-            if (run.maxTimeMillis >= timeMillis || run.offsets.end() == knownEnd) {
-                SegmentSalvage.scan(
-                        disk, file(run.offsets.start()), run.offsets.end(), (batch, position) -> visitor.accept(batch));
-            }
-        }
-        List<Range> gaps = missing();
-        for (TieredSegment object : tiered) {
-            boolean bordersGap = gaps.stream()
-                    .anyMatch(gap -> gap.start() == object.endOffset() || gap.end() == object.baseOffset());
-            if ((bordersGap && object.maxTimeMillis() >= timeMillis)
-                    || (object.endOffset() == knownEnd && !endsLocally())) {
-                copies.forEachBatch(this, object, visitor);
-            }
+    void forEachLocalBatch(Consumer<RecordBatch> visitor) throws IOException {
+        for (Range run : segments.values().stream().map(Run::offsets).toList()) {
+            SegmentSalvage.scan(disk, file(run.start()), run.end(), (batch, position) -> visitor.accept(batch));
         }
     }
 
-    /** Stores a batch from the journal at offsets that no segment has, unless compaction may have removed from it. */
-    void insert(RecordBatch batch, long baseOffset) throws IOException {
-        if (versions.allowsOriginalAt(baseOffset)) {
-            batch.stamp(baseOffset);
+    /** Records what became of the journal's last batches. {@link Result} describes the parameters. */
+    void endWithoutReceipts(Range appended, long unplacedCount) {
+        unconfirmed = appended;
+        unplaced = unplacedCount;
+        reached(appended.end());
+    }
+
+    /** Stores a batch from the journal if it lies in one of the gaps, unless compaction may have removed from it. */
+    void insert(RecordBatch batch, long baseOffset, List<Range> gaps) throws IOException {
+        batch.stamp(baseOffset);
+        long needed = countNeeded(batch, gaps);
+        if (needed > 0 && versions.allowsOriginalAt(baseOffset)) {
             store(batch);
-            fromJournal += batch.count();
+            fromJournal += needed;
         }
+    }
+
+    /** Returns 0 unless the log lacks the whole batch. After a trim, the log may start inside it. */
+    private long countNeeded(RecordBatch batch, List<Range> gaps) {
+        Range needed = new Range(Math.max(knownStart, batch.baseOffset()), batch.nextOffset());
+        return needed.count() > 0 && needed.without(gaps).isEmpty() ? needed.count() : 0;
     }
 
     /** Stores the missing batches that another copy of a segment has, and returns their number of messages. */
@@ -369,15 +351,14 @@ final class LogRepair {
         LongAdder count = new LongAdder();
         try {
             SegmentSalvage.scan(source, file, knownEnd, (batch, position) -> {
-                // After a trim, the log may start inside a batch.
-                Range needed = new Range(Math.max(knownStart, batch.baseOffset()), batch.nextOffset());
-                if (needed.count() > 0 && needed.without(gaps).isEmpty() && hasKey.test(batch)) {
+                long needed = countNeeded(batch, gaps);
+                if (needed > 0 && hasKey.test(batch)) {
                     try {
                         store(batch);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e);
                     }
-                    count.add(needed.count());
+                    count.add(needed);
                 }
             });
         } catch (UncheckedIOException e) {
@@ -402,7 +383,6 @@ final class LogRepair {
         try (DiskFile out = disk.open(file(run.offsets.start()))) {
             out.writeFully(batch.bytes(), run.bytes - batch.sizeInBytes());
         }
-        knownEnd = Math.max(knownEnd, batch.nextOffset());
     }
 
     /** @param mayShrink whether offsets that are lost at the end may be assigned again, which avoids a gap */
@@ -438,7 +418,7 @@ final class LogRepair {
                 && localStart < end;
         LogState state = new LogState(
                 start, end, staysActive ? recorded.activeBase() : end, staysActive ? active.bytes : 0, maxTimeMillis());
-        return new Result(recorded, state, all, uploads, missing(), withoutKey, fromJournal);
+        return new Result(recorded, state, all, uploads, missing(), withoutKey, fromJournal, unconfirmed, unplaced);
     }
 
     private TieredSegment asTiered(Run run) throws IOException {

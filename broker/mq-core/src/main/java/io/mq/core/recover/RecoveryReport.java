@@ -123,6 +123,17 @@ final class RecoveryReport {
             }
             lost("%s: %s%s.".formatted(name, describe(List.of(range)), effect));
         }
+        if (result.unconfirmed().count() > 0) {
+            found("%s: the journal's last batches have no receipt, and may have been refused or repeated: %s."
+                    .formatted(name, describe(List.of(result.unconfirmed()))));
+        }
+        if (result.unplaced() > 0) {
+            lost("%s: up to %,d more from offset %d on, which the journal has without a receipt."
+                    .formatted(
+                            name,
+                            result.unplaced(),
+                            Math.max(result.unconfirmed().end(), state.end())));
+        }
         if (result.withoutKey() > 0) {
             lost(
                     "%s: the topic key for %,d of those messages. Only a snapshot or a copy of the checkpoint can make them readable."

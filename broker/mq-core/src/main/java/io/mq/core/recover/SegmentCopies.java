@@ -7,7 +7,6 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFile;
 import io.mq.core.message.topic.TieredSegment;
 import io.mq.core.objectstore.StoredObject;
-import io.mq.core.storage.segment.SegmentSalvage;
 import io.mq.core.storage.segment.SegmentVersion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -114,18 +112,6 @@ final class SegmentCopies {
             count += log.fillFrom(download(part, file), file, hasKey);
         }
         return count;
-    }
-
-    /** Visits the batches of a tiered object, unless it does not fit into memory. */
-    void forEachBatch(LogRepair log, TieredSegment object, Consumer<RecordBatch> visitor) throws IOException {
-        if (overlay.hasMemoryFor(object.bytes())) {
-            Path file = scratchFile(log, object.baseOffset());
-            SegmentSalvage.scan(
-                    download(TierObjects.of(object), file),
-                    file,
-                    object.endOffset(),
-                    (batch, position) -> visitor.accept(batch));
-        }
     }
 
     private static Path scratchFile(LogRepair log, long baseOffset) {

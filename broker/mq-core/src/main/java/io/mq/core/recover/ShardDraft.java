@@ -5,6 +5,7 @@ import io.mq.core.command.Command;
 import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.RaiseLevelCommand;
+import io.mq.core.command.Receipts;
 import io.mq.core.command.log.PlacedAppendCommand;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.StartupException;
@@ -37,7 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -55,12 +55,14 @@ final class ShardDraft {
     private final Readers readers;
     private final Optional<UUID> cluster;
     private final RecoveryReport report;
-    private final ProducerOutcomes producerOutcomes = new ProducerOutcomes();
 
     private Optional<Readers.Checkpoint> checkpoint = Optional.empty();
     private StateImage image = StateImage.EMPTY;
     private long appliedIndex;
+
+    /** The last index that this node is known to have stored. */
     private long lastIndex;
+
     private boolean isComplete;
 
     @FunctionalInterface
@@ -91,15 +93,6 @@ final class ShardDraft {
 
     StateImage image() {
         return image;
-    }
-
-    /** Returns the last index that this node is known to have stored. */
-    long lastIndex() {
-        return lastIndex;
-    }
-
-    ProducerOutcomes producerOutcomes() {
-        return producerOutcomes;
     }
 
     long appliedIndex() {
@@ -164,7 +157,6 @@ final class ShardDraft {
             }
             Optional<String> damage = read((index, commands) -> {
                 lastIndex = Math.max(lastIndex, index);
-                producerOutcomes.add(index, commands);
                 if (index == appliedIndex + 1 && tryReplay(state, commands)) {
                     appliedIndex = index;
                 }
@@ -182,9 +174,7 @@ final class ShardDraft {
         checkpoint
                 .filter(partial -> partial.image().applied().index() > appliedIndex)
                 .ifPresent(this::useReadableTables);
-        if (isComplete) {
-            producerOutcomes.finish(image, appliedIndex);
-        } else {
+        if (!isComplete) {
             report.stateIncomplete(number(), exactIndex);
         }
     }
@@ -263,10 +253,20 @@ final class ShardDraft {
 
     /** Visits all intact commands. A cluster node may still have the journal that it wrote as a single node. */
     Optional<String> read(JournalSalvage.Visitor visitor) throws IOException {
-        AtomicLong last = new AtomicLong();
-        JournalSalvage.Visitor ascending = (index, commands) -> {
-            if (index > last.getAndAccumulate(index, Math::max)) {
-                visitor.visit(index, commands);
+        JournalSalvage.Visitor ascending = new JournalSalvage.Visitor() {
+            private long last;
+
+            @Override
+            public void visit(long index, List<Command<?>> commands) throws IOException {
+                if (index > last) {
+                    last = index;
+                    visitor.visit(index, commands);
+                }
+            }
+
+            @Override
+            public void visit(Receipts receipts) {
+                visitor.visit(receipts);
             }
         };
         JournalSalvage.read(disk, directory.journal(), ascending);

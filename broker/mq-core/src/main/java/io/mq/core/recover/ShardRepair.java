@@ -3,11 +3,7 @@ package io.mq.core.recover;
 import io.mq.batch.EncryptedBatch;
 import io.mq.batch.RecordBatch;
 import io.mq.core.command.CarriedBatch;
-import io.mq.core.command.Command;
-import io.mq.core.command.CommandType;
 import io.mq.core.command.log.AdvanceLogStartCommand;
-import io.mq.core.command.log.AllowCompactionCommand;
-import io.mq.core.command.log.PlacedAppendCommand;
 import io.mq.core.command.log.TrimCommand;
 import io.mq.core.command.queue.UnscheduleCommand;
 import io.mq.core.message.Names;
@@ -39,19 +35,13 @@ import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -87,6 +77,8 @@ final class ShardRepair {
      */
     List<Path> run(Map<PartitionId, List<TieredSegment>> objects) throws IOException {
         scan(objects);
+        JournalCopies journal = new JournalCopies(shard, logs, this::hasKey);
+        journal.readReceipts();
         for (Map.Entry<PartitionId, LogRepair> log : logs.entrySet()) {
             copies.fillFromStore(
                     log.getValue(),
@@ -94,7 +86,7 @@ final class ShardRepair {
                     shard.knowsLogStarts(),
                     this::hasKey);
         }
-        takeBatchesFromJournal();
+        journal.fill(this::addStranded);
         Set<PartitionId> queued = shard.image().rows(Backlogs.PAGES).keySet().stream()
                 .map(PageKey::partition)
                 .collect(Collectors.toSet());
@@ -186,12 +178,7 @@ final class ShardRepair {
                         advance -> findLog(advance.partition()).ifPresent(log -> log.expireBefore(advance.logStart())))
                 .on(
                         TrimCommand.class,
-                        trim -> findLog(trim.partition()).ifPresent(log -> log.expireBefore(trim.before())))
-                .on(
-                        PlacedAppendCommand.class,
-                        placed -> findLog(placed.partition())
-                                .ifPresent(log -> log.reached(
-                                        RecordBatch.wrap(placed.header()).nextOffset()))));
+                        trim -> findLog(trim.partition()).ifPresent(log -> log.expireBefore(trim.before()))));
     }
 
     private Optional<LogRepair> findLog(PartitionId id) {
@@ -216,89 +203,15 @@ final class ShardRepair {
         log.useTiered(usable, damaged);
     }
 
-    /** Reads the journal twice, so that only the missing batches are held in memory. */
-    private void takeBatchesFromJournal() throws IOException {
-        Set<PartitionId> suspect = logs.keySet().stream()
-                .filter(log -> !shard.isComplete() || !logs.get(log).missing().isEmpty())
-                .collect(Collectors.toSet());
-        if (suspect.isEmpty()) {
-            return;
-        }
-        Map<PartitionId, BatchMatcher> matchers = new HashMap<>();
-        Deque<BatchMatcher.Journaled> matches = new ArrayDeque<>();
-        Function<PartitionId, BatchMatcher> matcherOf =
-                log -> matchers.computeIfAbsent(log, first -> new BatchMatcher());
-        forEachJournaled(
-                suspect,
-                new CommandCases()
-                        .on(PlacedAppendCommand.class, placed -> {
-                            if (suspect.contains(placed.partition())) {
-                                matcherOf.apply(placed.partition()).addPlaced(RecordBatch.wrap(placed.header()));
-                            }
-                        })
-                        .on(
-                                AllowCompactionCommand.class,
-                                allow -> Optional.ofNullable(matchers.get(allow.partition()))
-                                        .ifPresent(BatchMatcher::addCompaction)),
-                () -> matchers.values().forEach(BatchMatcher::addGap),
-                (index, command, found, isApplied) -> matches.add(matcherOf
-                        .apply(found.log())
-                        .add(
-                                found.batch(),
-                                isApplied,
-                                command.type() == CommandType.TRANSACT,
-                                shard.producerOutcomes().findOffset(index, command),
-                                shard.producerOutcomes()
-                                        .opensBefore(index, found.batch().producerId()))));
-        for (Map.Entry<PartitionId, BatchMatcher> matcher : matchers.entrySet()) {
-            matcher.getValue().match(logs.get(matcher.getKey()), copies);
-        }
-        forEachJournaled(suspect, command -> {}, () -> {}, (index, command, found, isApplied) -> {
-            BatchMatcher.Journaled match = matches.remove();
-            if (match.isMissing()) {
-                logs.get(found.log()).insert(found.batch(), match.offset());
-            }
-            if (found.id().isPresent() && !isApplied && match.offset() >= 0) {
-                strandedIds.add(RememberedId.of(
-                        found.id().get(),
-                        new Place(found.log(), match.offset()),
-                        found.batch().appendTimeMillis()));
-            }
-            if (found.dueAt().isPresent() && !isApplied && match.offset() >= 0) {
-                Range offsets =
-                        new Range(match.offset(), match.offset() + found.batch().count());
-                scheduled.add(new Scheduled(found.log(), offsets, found.dueAt().getAsLong()));
-            }
-        });
-    }
-
-    private interface BatchVisitor {
-        void visit(long index, Command<?> command, CarriedBatch batch, boolean isApplied) throws IOException;
-    }
-
-    private void forEachJournaled(
-            Set<PartitionId> wanted, Consumer<Command<?>> commandVisitor, Runnable onGap, BatchVisitor visitor)
-            throws IOException {
-        JournaledBatches batches = new JournaledBatches(shard.image());
-        AtomicLong lastIndex = new AtomicLong();
-        shard.read((index, commands) -> {
-            if (lastIndex.getAndSet(index) + 1 < index) {
-                onGap.run();
-            }
-            boolean isApplied = index <= shard.appliedIndex();
-            for (Command<?> command : commands) {
-                commandVisitor.accept(command);
-                for (CarriedBatch found : batches.of(command, isApplied)) {
-                    if (wanted.contains(found.log())
-                            && hasKey(found.batch())
-                            && !shard.producerOutcomes().isRefused(index, command)) {
-                        visitor.visit(index, command, found, isApplied);
-                    }
-                }
-            }
-        });
-        if (lastIndex.get() < shard.lastIndex()) {
-            onGap.run();
+    /** Notes what the state would have recorded about a stored batch of a stranded command. */
+    private void addStranded(CarriedBatch stored, long baseOffset) {
+        Range offsets = new Range(baseOffset, baseOffset + stored.batch().count());
+        stored.id()
+                .ifPresent(id -> strandedIds.add(RememberedId.of(
+                        id, new Place(stored.log(), baseOffset), stored.batch().appendTimeMillis())));
+        if (stored.dueAt().isPresent()
+                && offsets.overlaps(logs.get(stored.log()).known())) {
+            scheduled.add(new Scheduled(stored.log(), offsets, stored.dueAt().getAsLong()));
         }
     }
 

@@ -186,14 +186,14 @@ final class StrandedCommands {
     }
 
     private void commit(CommitOffsetCommand commit) {
-        beforeCopiedBatches(commit.partition(), commit.offset())
+        withinLog(commit.partition(), commit.offset())
                 .ifPresent(offset -> apply(new CommitOffsetCommand(
                         commit.group(), commit.partition(), offset, commit.metadata(), commit.committedAt())));
     }
 
     private void setOffsets(SetOffsetsCommand set) {
         List<SetOffsetsCommand.Offset> capped = set.offsets().stream()
-                .flatMap(each -> beforeCopiedBatches(each.partition(), each.offset()).stream()
+                .flatMap(each -> withinLog(each.partition(), each.offset()).stream()
                         .map(offset -> new SetOffsetsCommand.Offset(each.partition(), offset, each.metadata())))
                 .toList();
         apply(new SetOffsetsCommand(set.coordinator(), set.group(), capped, set.mayRewind(), set.committedAt()));
@@ -201,7 +201,7 @@ final class StrandedCommands {
 
     private void seek(SeekCommand seek) {
         List<SeekCommand.Target> capped = seek.targets().stream()
-                .flatMap(each -> beforeCopiedBatches(each.partition(), offsetOf(seek, each)).stream()
+                .flatMap(each -> withinLog(each.partition(), offsetOf(seek, each)).stream()
                         .map(offset -> new SeekCommand.Target(each.partition(), offset)))
                 .toList();
         apply(new SeekCommand(seek.group(), seek.soughtAt(), capped, seek.mode()));
@@ -222,19 +222,19 @@ final class StrandedCommands {
     }
 
     private void trim(TrimCommand trim) {
-        beforeCopiedBatches(trim.partition(), trim.before())
+        withinLog(trim.partition(), trim.before())
                 .ifPresent(before -> apply(new TrimCommand(trim.partition(), before, trim.now())));
     }
 
     private void purge(PurgeQueueCommand purge) {
-        beforeCopiedBatches(purge.queue().partition(), purge.before())
+        withinLog(purge.queue().partition(), purge.before())
                 .ifPresent(before -> apply(new PurgeQueueCommand(purge.queue(), before, purge.now())));
     }
 
-    /** Batches copied from the journal may now have lower offsets. Caps an offset so that it does not skip them. */
-    private Optional<Long> beforeCopiedBatches(PartitionId partition, long offset) {
+    /** Caps an offset at the end of the repaired log, which may have lost its last messages. */
+    private Optional<Long> withinLog(PartitionId partition, long offset) {
         return Optional.ofNullable(logs.get(partition))
-                .map(log -> Math.min(offset, log.state().end() - log.fromJournal()));
+                .map(log -> Math.min(offset, log.state().end()));
     }
 
     /** Expects the present settings, because the command that stored the expected ones may be lost. */

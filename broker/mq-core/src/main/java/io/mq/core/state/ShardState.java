@@ -5,9 +5,11 @@ import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.PaddingCommand;
+import io.mq.core.command.Receipt;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.CorruptFileException;
+import io.mq.core.message.Place;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.state.access.AccessState;
 import io.mq.core.state.compaction.CompactionRules;
@@ -51,6 +53,7 @@ import java.util.ListIterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * The durable state of a shard, which changes only through commands. The same commands in the same order produce an
@@ -355,6 +358,7 @@ public final class ShardState implements StateMachine {
 
     @Override
     public <R> R apply(long index, Command<R> command) {
+        logs.beginCommand(index);
         try {
             R answer = handlers.apply(command);
             checksum.addResult(answer);
@@ -365,6 +369,16 @@ public final class ShardState implements StateMachine {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    public void sendReceiptsTo(Consumer<Receipt> journal) {
+        logs.sendReceiptsTo(journal);
+    }
+
+    @Override
+    public List<Place> logEnds() {
+        return logs.ends();
     }
 
     @Override

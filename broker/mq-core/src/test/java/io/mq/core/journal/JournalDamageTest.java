@@ -44,7 +44,11 @@ class JournalDamageTest {
         for (int last = 3; last >= 1; last--) {
             Place place = block(last);
             byte[] content = disk.content(place.file());
-            for (int at = place.from(); at < place.to() - 7; at++) {
+            int end = place.to();
+            while (content[end - 1] == 0) {
+                end--;
+            }
+            for (int at = place.from(); at < end; at++) {
                 disk.setContent(place.file(), damage.cutAt(content, at));
                 assertThat(JournalTrace.replay(disk, 0))
                         .as("commands after damage at %s@%d", place.file(), at)

@@ -159,8 +159,9 @@ public final class SimulatedRaftLog {
             while (index < each.position.index()) {
                 visitor.visit(index++, List.of());
             }
-            visitor.visit(
-                    index++, JournalSalvage.decode(Records.content(each.entry)).orElseThrow());
+            if (!JournalSalvage.tryVisit(index++, Records.content(each.entry), visitor)) {
+                throw new IllegalStateException("entry %s is damaged".formatted(each.position));
+            }
         }
     }
 

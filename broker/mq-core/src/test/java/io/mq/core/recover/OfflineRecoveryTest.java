@@ -84,8 +84,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -298,7 +301,7 @@ class OfflineRecoveryTest {
         checkpoint = Optional.empty();
 
         assertThat(recover()).contains("1 copied from the journal").doesNotContain("delivery state");
-        assertThat(committed()).isEqualTo(3);
+        assertThat(committed()).isEqualTo(4);
         assertThat(node.fetch("empty", 2, 0)).isEmpty();
         node.passTime(Duration.ofDays(2));
         await().atMost(SOON)
@@ -986,6 +989,7 @@ class OfflineRecoveryTest {
 
     /** Encrypts the first segment, publishes, and crashes. The journal keeps its plaintext files. */
     private void encryptAndCrashAfter(String... payloads) throws IOException {
+        node.close();
         SimulatedDisk plain = disk.afterPowerCut(Survival.EVERYTHING, new Random(0));
         settings.put("mq.encryption.master-key", "5a".repeat(32));
         node.set("mq.encryption.master-key", "5a".repeat(32))
@@ -1426,10 +1430,11 @@ class OfflineRecoveryTest {
     }
 
     @Test
-    void gapIsReportedIfOnlyTheLostCheckpointShowedWhichBatchWasRefused() throws IOException {
+    void refusedBatchOfTheSameSizeIsLeftOutOfAGapWithoutTheCheckpoint() throws IOException {
         loseCheckpointAndBatchesAround(() -> produce(8, 1, 0, "refused"));
 
-        assertThat(recover()).contains("orders/0: 2 messages, offsets 1-2").doesNotContain("copied from the journal");
+        assertThat(recover()).contains("2 copied from the journal");
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text", "m2-text", "m3-text");
     }
 
     @Test
@@ -1504,7 +1509,7 @@ class OfflineRecoveryTest {
     }
 
     @Test
-    void gapStaysIfTheStateNoLongerShowsWhichBatchWasRefused() throws IOException {
+    void gapIsFilledAlthoughTheStateNoLongerShowsWhichBatchWasRefused() throws IOException {
         start();
         publish("m0-text", "m1-text", "m2-text");
         openProducer();
@@ -1512,7 +1517,123 @@ class OfflineRecoveryTest {
         IntStream.range(0, 20).forEach(sequence -> produce(1, sequence, "later"));
         trimFirstAndDamage("m2-text");
 
-        assertThat(recover()).doesNotContain("copied from the journal");
+        assertThat(recover()).contains("1 copied from the journal");
+        assertThat(read("orders", 1)).startsWith("m1-text", "m2-text", "later");
+    }
+
+    @Test
+    void lastBatchOfAnIdleBrokerHasAReceiptAfterTheCheckpoint() throws IOException {
+        start();
+        publish("m0-text", "m1-text");
+        node.close();
+        crash(Survival.EVERYTHING);
+        damage(ORDERS, "m1-text");
+
+        assertThat(recover()).contains("1 copied from the journal", "Lost\n  Nothing.");
+        assertThat(read("orders", 0)).containsExactly("m0-text", "m1-text");
+    }
+
+    @Test
+    void batchWhoseReceiptIsDamagedDoesNotFillItsGap() throws IOException {
+        start();
+        restart();
+        publish("m0-text", "m1-text", "m2-text", "m3-text");
+        crash(Survival.EVERYTHING);
+        checkpoint = Optional.empty();
+        damage(ORDERS, "m1-text");
+        damage(ROOT.resolve("journal"), "m2-text");
+
+        assertThat(recover()).contains("3 messages, offsets 0, 2-3", "orders/0: 1 message, offset 1.");
+    }
+
+    @Test
+    void receiptReportsABatchThatBothJournalAndSegmentHaveLost() throws IOException {
+        start();
+        publish("m0-text");
+        restart();
+        publish("m1-text", "m2-text");
+        crash(Survival.NOTHING);
+        damage(ROOT.resolve("journal"), "m1-text");
+
+        assertThat(recover()).contains("orders/0: 1 message, offset 1.");
+        assertThat(read("orders", 2)).containsExactly("m2-text");
+    }
+
+    @Test
+    void lastBatchKeepsItsOffsetAlthoughCheckpointAndSegmentAreLost() throws IOException {
+        start();
+        publish("m0-text", "m1-text");
+        restart();
+        publish("m2-text");
+        crash(Survival.NOTHING);
+        checkpoint = Optional.empty();
+        cut(0);
+
+        assertThat(recover()).contains("2 messages, offsets 0-1", "no receipt");
+        assertThat(read("orders", 2)).containsExactly("m2-text");
+    }
+
+    @Test
+    void lastBatchIsReportedIfLostCommandsMayHaveTakenItsOffset() throws IOException {
+        start();
+        restart();
+        publish("m0-text");
+        node.broker().groups().commit("billing", "orders", 0, 0, "").join();
+        publish("m1-text");
+        node.broker().groups().commit("the-gap", "orders", 0, 0, "").join();
+        publish("m2-text");
+        crash(Survival.NOTHING);
+        damage(ROOT.resolve("journal"), "m1-text");
+        damage(ROOT.resolve("journal"), "the-gap");
+
+        assertThat(recover()).contains("orders/0: up to 1 more from offset 1 on");
+        assertThat(read("orders", 0)).containsExactly("m0-text");
+    }
+
+    /** Without receipts, nothing shows where the log ended before the journal. */
+    @Test
+    void journalOfThePreviousLevelReportsABatchThatARetryFollows() throws IOException {
+        start();
+        openProducer();
+        produce(1, 0, "m0-text");
+        node.restartAtLevel(FeatureLevels.RELEASE_0_6);
+        restart();
+        node.passTime(Duration.ofSeconds(1));
+        produce(1, 1, "m1-text");
+        produce(1, 0, "m0-text");
+        crash(Survival.NOTHING);
+        checkpoint = Optional.empty();
+
+        assertThat(recover()).contains("orders/0: up to 1 more from offset 1 on");
+    }
+
+    /** The last block has two batches. If the first one was refused, the second was acknowledged with offset 1. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 7})
+    void lastBlockIsKeptOnlyAsFarAsItsOffsetsAreCertain(long producerId) throws IOException {
+        start();
+        openProducer();
+        restart();
+        RecordBatch first = RecordBatch.of(List.of(record("first")));
+        first.stampProducer(producerId, 1, 0);
+        Queue<RecordBatch> waiting =
+                new ConcurrentLinkedQueue<>(List.of(first, RecordBatch.of(List.of(record("second")))));
+        List<CompletableFuture<?>> published = new ArrayList<>();
+        // Both arrive while m0 is written to its segment, and so share the next block.
+        disk.setHook((operation, path) -> {
+            while (path.equals(SEGMENT) && !waiting.isEmpty()) {
+                published.add(node.broker()
+                        .batchPublisher()
+                        .publish("orders", OptionalInt.of(0), waiting.remove(), Optional.empty(), Due.NOW));
+            }
+        });
+        publish("m0-text");
+        published.forEach(CompletableFuture::join);
+        crash(Survival.NOTHING);
+        checkpoint = Optional.empty();
+
+        assertThat(recover().contains("up to 1 more from offset 2 on")).isEqualTo(producerId != 0);
+        assertThat(read("orders", 1)).isEqualTo(producerId != 0 ? List.of("first") : List.of("first", "second"));
     }
 
     @Test

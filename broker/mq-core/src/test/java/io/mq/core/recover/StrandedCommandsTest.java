@@ -34,13 +34,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 class StrandedCommandsTest {
     private static final PartitionId LOG = new PartitionId(1, 0);
 
-    /** Applies a seek to the end of 10 messages, for a group without an offset, and returns the group's offset. */
-    private static long offsetAfterSeek(Mode mode, int fromJournal) throws IOException {
+    /** Applies a seek to offset 10 of a log with the given end, for a group without an offset, and returns the group's offset. */
+    private static long offsetAfterSeek(Mode mode, int end) throws IOException {
         ShardState state = StateFixture.create().state();
         state.apply(1, new CreateTopicCommand("t", 1, TopicConfig.DEFAULTS, 1 << 16, Instant.EPOCH));
-        state.apply(2, new AppendCommand(LOG, RecordBatch.of(Collections.nCopies(10, Records.record("job")))));
+        state.apply(2, new AppendCommand(LOG, RecordBatch.of(Collections.nCopies(end, Records.record("job")))));
         LogState stored = state.logs().require(LOG).state();
-        var repaired = new LogRepair.Result(stored, stored, List.of(), Map.of(), List.of(), 0, fromJournal);
+        var repaired =
+                new LogRepair.Result(stored, stored, List.of(), Map.of(), List.of(), 0, 0, new Range(end, end), 0);
 
         new StrandedCommands(state, Map.of(LOG, repaired))
                 .rules(message -> {})
@@ -52,13 +53,13 @@ class StrandedCommandsTest {
     @ParameterizedTest
     @EnumSource(names = {"MOVE", "SKIP", "SKIP_AND_REPLAY"})
     void seekSkipsNoMessageThatMayHaveBeenPublishedAfterIt(Mode mode) throws IOException {
-        assertThat(offsetAfterSeek(mode, 0)).isEqualTo(10);
-        assertThat(offsetAfterSeek(mode, 3)).isEqualTo(7);
+        assertThat(offsetAfterSeek(mode, 10)).isEqualTo(10);
+        assertThat(offsetAfterSeek(mode, 7)).isEqualTo(7);
     }
 
     @Test
     void replaySkipsNothingAlthoughTheOffsetOfTheGroupIsLost() throws IOException {
-        assertThat(offsetAfterSeek(Mode.REPLAY, 0)).isZero();
+        assertThat(offsetAfterSeek(Mode.REPLAY, 10)).isZero();
     }
 
     @Test

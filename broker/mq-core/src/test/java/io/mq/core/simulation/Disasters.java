@@ -34,6 +34,8 @@ final class Disasters {
     private static final Pattern LOST_OFFSETS = Pattern.compile("(\\w+)/(\\d+): (\\d+) messages?, offsets? (\\d+)");
     private static final Pattern REUSED_OFFSETS =
             Pattern.compile("(\\w+)/(\\d+): [\\d,]+ messages?, offsets? (\\d+).*new messages get these offsets");
+    private static final Pattern WITHOUT_RECEIPT = Pattern.compile("(\\w+)/(\\d+): up to .* from offset (\\d+) on");
+    private static final Pattern UNCONFIRMED = Pattern.compile("(\\w+)/(\\d+): .* have no receipt.* offsets? (\\d+)");
 
     private final World world;
     private final Scenario scenario;
@@ -140,28 +142,28 @@ final class Disasters {
         world.hasLostState |= isStateLost;
         world.isGapPrinted |= isStateLost && report.contains("Move its log groups");
         Set<ModelMessage> reported = lostIn(report);
-        REUSED_OFFSETS
-                .matcher(report)
-                .results()
-                .forEach(lost -> world.findTopic(lost.group(1))
-                        .ifPresent(topic ->
-                                topic.lostEnd(Integer.parseInt(lost.group(2)), Long.parseLong(lost.group(3)))));
-        for (ModelTopic topic : world.topics) {
-            boolean hasCopies = Pattern.compile(topic + "/.*copied from the journal")
-                    .matcher(report)
-                    .find();
-            if (hasCopies) {
-                topic.messages().forEach(ModelMessage::mayBeCopiedFromJournal);
-                // With such a retry, the journal's batches no longer fit their gap, and are appended behind it.
-                world.hasLoss |= isStateLost
-                        && report.contains("Reading " + topic + "/")
-                        && topic.messages().anyMatch(ModelMessage::mayBeCompactedRetry);
-            }
-            if (isStateLost) {
-                topic.lostState(hasCopies);
-            }
+        forEachLog(WITHOUT_RECEIPT, report, ModelTopic::lostWithoutReceipt);
+        forEachLog(REUSED_OFFSETS, report, ModelTopic::lostEnd);
+        forEachLog(
+                UNCONFIRMED,
+                report,
+                (topic, partition, offset) -> topic.messagesOf(partition).forEach(ModelMessage::mayBeRepeated));
+        if (isStateLost) {
+            world.topics.forEach(ModelTopic::lostState);
         }
         resumeService("a recovered node does not start", reported);
+    }
+
+    private interface Finding {
+        void at(ModelTopic topic, int partition, long offset);
+    }
+
+    private void forEachLog(Pattern line, String report, Finding finding) {
+        line.matcher(report)
+                .results()
+                .forEach(found -> world.findTopic(found.group(1))
+                        .ifPresent(topic ->
+                                finding.at(topic, Integer.parseInt(found.group(2)), Long.parseLong(found.group(3)))));
     }
 
     private Set<ModelMessage> lostIn(String report) {

@@ -141,11 +141,6 @@ final class Faults {
                     Path index = Path.of(segment.toString().replace(".log", scenario.oneOf(".index", ".timeindex")));
                     Path file = scenario.chance(15) && disk.exists(index) ? index : segment;
                     boolean isActive = isActive(segment);
-                    if (isActive && file.equals(segment)) {
-                        world.topics.forEach(topic -> Census.partitionOf(segment, topic.id())
-                                .ifPresent(
-                                        partition -> topic.activeSegmentDamaged(partition, () -> isActive(segment))));
-                    }
                     // No program can keep what it goes on writing to a deleted file.
                     damage(file.toString(), disk.content(file), !(isActive && machine.isRunning()))
                             .ifPresentOrElse(content -> disk.setContent(file, content), () -> disk.lose(file));

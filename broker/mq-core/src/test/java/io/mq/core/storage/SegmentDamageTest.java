@@ -103,6 +103,27 @@ class SegmentDamageTest {
         });
     }
 
+    /** No repair runs here. A queue would park hidden batches, and deliver later messages of their keys first. */
+    @Test
+    void destroyedHeadersHideNoIntactBatch() throws Exception {
+        for (Path file : fixture.files(".log")) {
+            byte[] content = disk.content(file);
+            for (int at = 0; at + 3 * 128 <= content.length; at += 128) {
+                byte[] damaged = content.clone();
+                Arrays.fill(damaged, at, at + 2 * 128, (byte) 0);
+                disk.setContent(file, damaged);
+                LogFixture found = fixture.reopened(checkpoint);
+                int first = (int) NumberedFile.numberOf(file) + at / 128;
+
+                assertThat(found.payloadsFrom(first + 2, 1)).isEqualTo(expected(first + 2, RECORDS));
+                assertThat(found.log().damage().skip(first)).isEqualTo(first + 2);
+                assertThat(catchThrowable(() -> found.payloadsFrom(first + 1, 1)))
+                        .isInstanceOf(CorruptFileException.class);
+            }
+            disk.setContent(file, content);
+        }
+    }
+
     @Test
     void readDetectsATruncatedSegment() throws Exception {
         Path sealed = fixture.files(".log").get(0);

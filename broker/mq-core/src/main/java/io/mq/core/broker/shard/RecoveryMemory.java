@@ -6,6 +6,7 @@ import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.command.Command;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.QueueCosts;
+import io.mq.core.command.Receipt;
 import io.mq.core.command.StateMachine;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * Aborts startup with a clear error if the stored state of the queue groups does not fit into the heap. Without this
@@ -208,6 +210,11 @@ public final class RecoveryMemory {
         @Override
         public int featureLevel() {
             return state.featureLevel();
+        }
+
+        @Override
+        public void sendReceiptsTo(Consumer<Receipt> journal) {
+            state.sendReceiptsTo(journal);
         }
 
         @Override

@@ -5,6 +5,7 @@ import static io.mq.core.state.table.ColumnType.INT;
 import static io.mq.core.state.table.ColumnType.LONG;
 
 import io.mq.batch.RecordBatch;
+import io.mq.core.command.Receipt;
 import io.mq.core.command.encryption.UseMasterKeyCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand;
 import io.mq.core.command.log.AdvanceLogStartCommand.Advanced;
@@ -119,6 +120,11 @@ public final class Logs implements StatePart {
      */
     private boolean isRecovering = true;
 
+    private Consumer<Receipt> receipts = receipt -> {};
+
+    /** The journal index of the command that is being applied. */
+    private long commandIndex;
+
     public Logs(
             ShardDirectory directory,
             LogStorage storage,
@@ -189,6 +195,25 @@ public final class Logs implements StatePart {
     }
 
     @StateMachineOnly
+    public void sendReceiptsTo(Consumer<Receipt> journal) {
+        receipts = journal;
+    }
+
+    @StateMachineOnly
+    public void beginCommand(long index) {
+        commandIndex = index;
+    }
+
+    /** Returns the end offset of every log that has ever had a message, including batches that are not yet visible. */
+    @StateMachineOnly
+    public List<Place> ends() {
+        return byPartition.entrySet().stream()
+                .map(log -> new Place(log.getKey(), log.getValue().state().end()))
+                .filter(end -> end.offset() > 0)
+                .toList();
+    }
+
+    @StateMachineOnly
     public void usedBy(LogUser user) {
         users.add(user);
     }
@@ -221,6 +246,7 @@ public final class Logs implements StatePart {
 
     private long store(PartitionId partition, SegmentLog log, RecordBatch batch) throws IOException {
         long baseOffset = log.append(batch);
+        receipts.accept(Receipt.of(commandIndex, partition, baseOffset, batch));
         for (LogUser user : users) {
             user.appended(partition, baseOffset, batch);
         }

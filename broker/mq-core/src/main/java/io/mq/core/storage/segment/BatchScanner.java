@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * Iterates over the batches of a segment file. Parses only the headers, unless the caller requests a whole batch. Not
@@ -16,6 +17,9 @@ import java.util.Optional;
 public final class BatchScanner {
 
     private static final int WINDOW_BYTES = 64 << 10;
+
+    /** Bounds the work of a read that meets a destroyed header. With an intact index, 16 KiB would suffice. */
+    private static final int SEARCH_BYTES_MAX = 1 << 20;
 
     private final Path path;
     private final DiskFile file;
@@ -33,6 +37,9 @@ public final class BatchScanner {
 
     /** Whether to skip a batch with a corrupt header, provided that the next batch can be located. */
     private final boolean isTolerant;
+
+    /** Supplies a batch boundary up to which to search for the batch behind a destroyed header, or is null. */
+    private final IntSupplier searchEnd;
 
     /** The corruption that was skipped to reach the current batch, or null if nothing was skipped. */
     private CorruptFileException skipped;
@@ -52,15 +59,27 @@ public final class BatchScanner {
      * @param end the file position at which the last batch ends
      */
     public BatchScanner(Path path, DiskFile file, int position, int end) throws IOException {
-        this(path, file, position, end, false);
+        this(path, file, position, end, false, null);
     }
 
     /** Creates a scanner that skips a batch with a corrupt header, so that later batches stay readable. */
     public static BatchScanner tolerant(Path path, DiskFile file, int position, int end) throws IOException {
-        return new BatchScanner(path, file, position, end, true);
+        return new BatchScanner(path, file, position, end, true, null);
     }
 
-    private BatchScanner(Path path, DiskFile file, int position, int end, boolean isTolerant) throws IOException {
+    /**
+     * Creates a tolerant scanner that also passes a header whose sizes are destroyed. Otherwise the intact batches behind
+     * it would count as damaged until the repair has surveyed the segment, and a queue would deliver their keys out of
+     * order.
+     */
+    static BatchScanner searching(Path path, DiskFile file, int position, int end, IntSupplier searchEnd)
+            throws IOException {
+        return new BatchScanner(path, file, position, end, true, searchEnd);
+    }
+
+    private BatchScanner(Path path, DiskFile file, int position, int end, boolean isTolerant, IntSupplier searchEnd)
+            throws IOException {
+        this.searchEnd = searchEnd;
         this.isTolerant = isTolerant;
         this.path = path;
         this.file = file;
@@ -78,10 +97,11 @@ public final class BatchScanner {
 
     private void load() throws IOException {
         skipped = null;
+        int at = position;
         try {
             loadHeader();
         } catch (CorruptFileException damage) {
-            if (!isTolerant || !tryStepOver()) {
+            if (!isTolerant || !(tryStepOver() || trySearchAfter(at))) {
                 throw damage;
             }
             skipped = damage;
@@ -106,6 +126,19 @@ public final class BatchScanner {
             }
         }
         return false;
+    }
+
+    /** The damaged batch has at least one offset, so the next batch cannot directly follow the last intact one. */
+    private boolean trySearchAfter(int damagedAt) throws IOException {
+        if (searchEnd == null) {
+            return false;
+        }
+        long intactEnd = batchNextOffset;
+        long limit = Math.min(Math.min(searchEnd.getAsInt(), end), file.size());
+        long next = limit - damagedAt < RecordBatch.HEADER_BYTES
+                ? limit
+                : SegmentSalvage.findNextBatch(file::readFully, damagedAt, (long) damagedAt + SEARCH_BYTES_MAX, limit);
+        return next > damagedAt && next < end && tryLoadAt((int) next) && batchBaseOffset > intactEnd;
     }
 
     private boolean tryLoadAt(int candidate) throws IOException {

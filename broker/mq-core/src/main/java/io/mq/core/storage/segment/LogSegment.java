@@ -394,8 +394,9 @@ public final class LogSegment {
     /** Returns a scanner positioned at or before the batch that contains {@code offset}. */
     private BatchScanner scannerBefore(OpenFiles.Lease lease, long offset, int end) throws IOException {
         Map.Entry<Long, Integer> resume = resumePositions.floorEntry(offset);
-        int position = Math.max(indexes(lease).positionBefore(offset), resume == null ? 0 : resume.getValue());
-        return BatchScanner.tolerant(file, lease.file(), position, end);
+        SegmentIndexes indexes = indexes(lease);
+        int position = Math.max(indexes.positionBefore(offset), resume == null ? 0 : resume.getValue());
+        return BatchScanner.searching(file, lease.file(), position, end, () -> indexes.positionAfter(offset, end));
     }
 
     public void setResumePositions(NavigableMap<Long, Integer> positions) {

@@ -78,6 +78,18 @@ public final class SegmentIndexes {
         return (int) offsets.floor(offset, 0);
     }
 
+    /** Returns the position of an indexed batch soon after {@code offset}, or {@code otherwise} if there is none. */
+    int positionAfter(long offset, int otherwise) {
+        int before = positionBefore(offset);
+        for (long distance = 1; distance <= Integer.MAX_VALUE; distance *= 2) {
+            int position = positionBefore(offset + distance);
+            if (position > before) {
+                return position;
+            }
+        }
+        return otherwise;
+    }
+
     /**
      * Returns the offset from which to scan for the first record appended at or after {@code timeMillis}. All earlier
      * records are older. Returns {@code otherwise} if the time index has no suitable entry.

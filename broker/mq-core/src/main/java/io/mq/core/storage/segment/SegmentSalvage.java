@@ -48,7 +48,12 @@ public final class SegmentSalvage {
 
     /** Returns the position of the first batch after a damaged header, or one without room for a batch before end. */
     public static long findNextBatch(Source file, long damaged, long end) throws IOException {
-        return new SegmentSalvage(file, end).nextHeader(damaged);
+        return findNextBatch(file, damaged, end, end);
+    }
+
+    /** Like {@link #findNextBatch(Source, long, long)}, but gives up on a batch that starts at {@code startMax} or later. */
+    static long findNextBatch(Source file, long damaged, long startMax, long end) throws IOException {
+        return new SegmentSalvage(file, end).nextHeader(damaged, Math.min(startMax, end));
     }
 
     private long scan(long baseOffset, long endOffsetMax, ObjLongConsumer<RecordBatch> visitor) throws IOException {
@@ -56,7 +61,7 @@ public final class SegmentSalvage {
         for (long at = 0; at + RecordBatch.HEADER_BYTES <= size; ) {
             int length = batchSizeAt(at);
             if (length < 0) {
-                at = nextHeader(at);
+                at = nextHeader(at, size);
                 continue;
             }
             RecordBatch batch = RecordBatch.wrap(read(at, length));
@@ -86,12 +91,12 @@ public final class SegmentSalvage {
      * <p>Suppose that the header at byte 0 is zeroed, a message in that batch has a stored batch as its payload at byte
      * 200, and the next real batch is at byte 1000. Ordinary records follow the batch at 200, so it is passed over.
      */
-    private long nextHeader(long damaged) throws IOException {
+    private long nextHeader(long damaged, long startMax) throws IOException {
         OptionalLong stated = findStatedEnd(damaged);
         if (stated.isPresent()) {
             return stated.getAsLong();
         }
-        for (long candidate = damaged + 1; candidate < size; ) {
+        for (long candidate = damaged + 1; candidate < startMax; ) {
             long at = candidate;
             long last = candidate;
             for (int length; at < size && (length = batchSizeAt(at)) > 0; ) {

@@ -76,7 +76,7 @@ public final class ModelGroup {
         unfinishedBefore(message)
                 .filter(earlier -> !status(message).mayHaveStayed)
                 .forEach(earlier -> Violation.require(
-                        response.contains(earlier) || earlier.mayBeDamaged || earlier.mayBeHidden,
+                        response.contains(earlier) || earlier.mayBeDamaged,
                         "a key is out of order",
                         message + " before " + earlier));
     }

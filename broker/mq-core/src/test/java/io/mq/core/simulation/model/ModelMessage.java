@@ -82,9 +82,6 @@ public final class ModelMessage {
     /** A fault has hit some copy. */
     boolean mayBeDamaged;
 
-    /** Whether it may have been appended behind a destroyed batch header, which hides it until mq examines the segment. */
-    boolean mayBeHidden;
-
     /** A fault has hit the last copy that mq was obliged to keep. */
     boolean mayBeDestroyed;
 
@@ -146,16 +143,9 @@ public final class ModelMessage {
         sends++;
     }
 
-    /** Records that recovery may have copied it from the journal, which may have had only a retry with another time. */
-    public void mayBeCopiedFromJournal() {
-        if (sends > 1) {
-            appendMillis = OptionalLong.empty();
-        }
-    }
-
-    /** Returns whether the journal may have a retry whose original is compacted. Recovery takes it for a new batch. */
-    public boolean mayBeCompactedRetry() {
-        return sends > 1 && mayBeCompacted;
+    /** Records that recovery has appended a batch without a receipt, which may be a retry of this message. */
+    public void mayBeRepeated() {
+        mayBeDuplicated |= sends > 1;
     }
 
     /** Returns whether a queue must deliver this message before another, because of their key. */

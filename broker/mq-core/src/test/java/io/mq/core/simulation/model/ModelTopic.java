@@ -2,14 +2,12 @@ package io.mq.core.simulation.model;
 
 import io.mq.core.simulation.model.ModelMessage.Presence;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,7 +21,6 @@ public final class ModelTopic {
     private final String name;
     private final long createdStamp;
     private final boolean isCompactable;
-    private final Map<Integer, BooleanSupplier> appendsBehindDamage = new HashMap<>();
     private final Map<Integer, ModelMessage> messages = new LinkedHashMap<>();
     private final List<NavigableMap<Long, ModelMessage>> logs = new ArrayList<>();
     private final List<ModelGroup> groups = new ArrayList<>();
@@ -58,8 +55,6 @@ public final class ModelTopic {
     public ModelMessage add(int partition, ModelMessage.Content content, long delayMillis) {
         ModelMessage message = new ModelMessage(this, partition, content, delayMillis);
         message.offsetMin = log(partition).isEmpty() ? 0 : log(partition).lastKey() + 1;
-        message.mayBeHidden =
-                appendsBehindDamage.getOrDefault(partition, () -> false).getAsBoolean();
         messages.put(content.id(), message);
         return message;
     }
@@ -244,11 +239,6 @@ public final class ModelTopic {
         });
     }
 
-    /** Records a fault in the file to which a partition appends. */
-    public void activeSegmentDamaged(int partition, BooleanSupplier isStillActive) {
-        appendsBehindDamage.put(partition, isStillActive);
-    }
-
     /** Records a fault in one of several local versions of an offset. A cleaning's input may now be the only copy. */
     public void mayUndoCleaning(int partition, long offset) {
         Optional.ofNullable(log(partition).get(offset)).ifPresent(message -> message.isRemoved = false);
@@ -276,12 +266,8 @@ public final class ModelTopic {
         }
     }
 
-    /**
-     * Records that {@code mq recover} has kept the messages, but has reported the loss of other state.
-     *
-     * @param mayHaveMoved whether it has taken batches from the journal, which does not have their offsets
-     */
-    public void lostState(boolean mayHaveMoved) {
+    /** Records that {@code mq recover} has kept the messages, but has reported the loss of other state. */
+    public void lostState() {
         rollBackState(0);
         for (int partition = 0; partition < logs.size(); partition++) {
             // Without the checkpoint, nothing may show that a partition had the destroyed messages at its end.
@@ -304,10 +290,7 @@ public final class ModelTopic {
                 message.forgetOffset();
             }
             // A message that is still scheduled or prepared in the older state is appended again.
-            if (message.offset == ModelMessage.NO_OFFSET
-                    || message.isScheduled
-                    || message.isTransactional
-                    || mayHaveMoved) {
+            if (message.offset == ModelMessage.NO_OFFSET || message.isScheduled || message.isTransactional) {
                 message.mayBeDuplicated = true;
                 message.forgetOffset();
             }
@@ -318,6 +301,15 @@ public final class ModelTopic {
         applyRules();
         rulesUntil.replaceAll((old, until) -> until >= stamp ? Long.MAX_VALUE : until);
         groups.forEach(group -> group.rollBack(stamp));
+    }
+
+    /** Records that {@code mq recover} has reported the journal's last batches as lost, for lack of a receipt. */
+    public void lostWithoutReceipt(int partition, long end) {
+        log(partition).tailMap(end).values().forEach(message -> message.mayBeDestroyed = true);
+        messagesOf(partition)
+                .filter(message -> message.offset == ModelMessage.NO_OFFSET)
+                .forEach(message -> message.mayBeDestroyed = true);
+        lostEnd(partition, end);
     }
 
     /** After {@code mq recover}, new messages get the offsets of those that were lost at the end of a partition. */
