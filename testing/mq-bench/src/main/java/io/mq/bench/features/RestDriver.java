@@ -3,6 +3,7 @@ package io.mq.bench.features;
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.mq.bench.process.Polling;
 import io.mq.testkit.process.Login;
 import java.io.IOException;
 import java.net.URI;
@@ -33,7 +34,7 @@ record RestDriver(String url, Login login, HttpClient http) implements Driver {
     private static final int BULK_MESSAGE_BYTES_MAX = 2048;
 
     @Override
-    public void publish(String topic, Messages messages) throws Exception {
+    public void publish(String topic, Messages messages) throws IOException {
         if (messages.bytes() > BULK_MESSAGE_BYTES_MAX) {
             publishEach(topic, messages);
             return;
@@ -55,14 +56,14 @@ record RestDriver(String url, Login login, HttpClient http) implements Driver {
     }
 
     @Override
-    public void publishEach(String topic, Messages messages) throws Exception {
+    public void publishEach(String topic, Messages messages) throws IOException {
         for (int number = 0; number < messages.count(); number++) {
             send("POST", "/api/v1/topics/" + topic + "/messages", "application/octet-stream", messages.text(number));
         }
     }
 
     @Override
-    public void read(String topic, int partitions, String group, Tally tally) throws Exception {
+    public void read(String topic, int partitions, String group, Tally tally) throws IOException {
         for (int partition = 0; partition < partitions; partition++) {
             long offset = 0;
             JsonObject page;
@@ -81,8 +82,16 @@ record RestDriver(String url, Login login, HttpClient http) implements Driver {
         }
     }
 
+    /** Returns the offset of the oldest message in the first partition. */
+    long firstOffset(String topic) throws IOException {
+        return objects(get("topics/" + topic + "/partitions/0/messages?max=1"), "messages")
+                .get(0)
+                .get("offset")
+                .getAsLong();
+    }
+
     /** Searches a whole topic. */
-    void search(String topic, String text, Tally tally) throws Exception {
+    void search(String topic, String text, Tally tally) throws IOException {
         for (String cursor = ""; cursor != null; ) {
             JsonObject page = get("topics/%s/messages?encoding=utf8&text=%s%s".formatted(topic, text, cursor));
             objects(page, "messages")
@@ -92,7 +101,7 @@ record RestDriver(String url, Login login, HttpClient http) implements Driver {
     }
 
     @Override
-    public void work(String queue, Work work, Tally tally) throws Exception {
+    public void work(String queue, Work work, Tally tally) throws IOException {
         String path = "topics/%s/groups/%s/".formatted(queue, queue);
         while (tally.missing() > 0) {
             Map<String, Object> receive = Map.of(
@@ -119,22 +128,22 @@ record RestDriver(String url, Login login, HttpClient http) implements Driver {
     }
 
     @Override
-    public void createTopic(String topic) throws Exception {
+    public void createTopic(String topic) throws IOException {
         call("POST", "topics", Map.of("name", topic));
     }
 
     @Override
-    public void deleteTopic(String topic) throws Exception {
+    public void deleteTopic(String topic) throws IOException {
         send("DELETE", "/api/v1/topics/" + topic, "application/json", "");
     }
 
     @Override
-    public int describeTopic(String topic) throws Exception {
+    public int describeTopic(String topic) throws IOException {
         return objects(get("topics/" + topic), "partitions").size();
     }
 
     @Override
-    public int listTopics() throws Exception {
+    public int listTopics() throws IOException {
         int count = 0;
         for (String query = ""; query != null; ) {
             JsonObject page = get("topics" + query);
@@ -145,12 +154,12 @@ record RestDriver(String url, Login login, HttpClient http) implements Driver {
     }
 
     @Override
-    public void createGroup(String group, String topic) throws Exception {
+    public void createGroup(String group, String topic) throws IOException {
         call("PUT", "groups/" + group, Map.of("ackMode", "QUEUE", "topics", List.of(topic)));
     }
 
     @Override
-    public long describeGroup(String group) throws Exception {
+    public long describeGroup(String group) throws IOException {
         return objects(get("groups/" + group), "partitions")
                 .get(0)
                 .get("committedOffset")
@@ -158,31 +167,36 @@ record RestDriver(String url, Login login, HttpClient http) implements Driver {
     }
 
     @Override
-    public void commit(String topic, String group, long offset) throws Exception {
+    public void commit(String topic, String group, long offset) throws IOException {
         call("PUT", "groups/" + group + "/offsets", Map.of("topic", topic, "partition", 0, "offset", offset));
     }
 
     /** Returns the body of any path of the node, such as {@code /metrics}. */
-    String page(String path) throws Exception {
+    String page(String path) throws IOException {
         return send("GET", path, "application/json", "");
     }
 
-    private JsonObject get(String path) throws Exception {
+    private JsonObject get(String path) throws IOException {
         return GSON.fromJson(page("/api/v1/" + path), JsonObject.class);
     }
 
-    private JsonObject call(String method, String path, Map<String, ?> body) throws Exception {
+    private JsonObject call(String method, String path, Map<String, ?> body) throws IOException {
         return GSON.fromJson(send(method, "/api/v1/" + path, "application/json", GSON.toJson(body)), JsonObject.class);
     }
 
-    private String send(String method, String path, String type, String body) throws Exception {
+    private String send(String method, String path, String type, String body) throws IOException {
         HttpRequest request = login.request(URI.create(url + path))
                 .version(HttpClient.Version.HTTP_1_1)
-                .timeout(Trial.TIMEOUT)
+                .timeout(Polling.TIMEOUT)
                 .header("Content-Type", type)
                 .method(method, BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+        HttpResponse<String> response;
+        try {
+            response = http.send(request, BodyHandlers.ofString());
+        } catch (InterruptedException e) {
+            throw Polling.interrupted("waiting for " + path);
+        }
         if (response.statusCode() >= 300) {
             throw new IOException(
                     "%s %s returned %d: %s".formatted(method, path, response.statusCode(), response.body()));

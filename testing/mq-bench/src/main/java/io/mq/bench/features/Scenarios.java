@@ -4,8 +4,8 @@ import static io.mq.bench.features.Api.GRPC;
 import static io.mq.bench.features.Api.JMS;
 import static io.mq.bench.features.Api.KAFKA;
 import static io.mq.bench.features.Api.REST;
-import static io.mq.bench.features.Trial.await;
 import static io.mq.bench.features.Trial.expect;
+import static io.mq.bench.process.Polling.await;
 
 import com.google.common.io.Closer;
 import io.mq.bench.features.Driver.Work;
@@ -21,6 +21,7 @@ import io.mq.client.ScheduleTiming;
 import io.mq.client.TopicInfo;
 import io.mq.client.TopicSettings;
 import io.mq.testkit.cluster.SnapshotClient;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -206,7 +207,7 @@ final class Scenarios {
     }
 
     /** Starts a member for each partition, and waits until each has one. */
-    private static void joinAll(Trial t, String topic, Closer closer) throws InterruptedException {
+    private static void joinAll(Trial t, String topic, Closer closer) throws IOException {
         List<Consumer> members = Stream.generate(() -> t.bed.client()
                         .consumer(ConsumerConfig.group(topic, topic).build()))
                 .limit(t.size)
@@ -341,13 +342,12 @@ final class Scenarios {
     /** Each key has two messages, so compaction removes the first half. */
     private static void compact(Trial t) throws Exception {
         String topic = t.topic(1, Messages.of(2 * t.size).withKeys(t.size));
-        long bytes = t.describe(topic).bytes();
         CleanupSettings atOnce = CleanupSettings.of(CleanupPolicy.COMPACT).withCompactionLagMax(Duration.ofMillis(1));
         t.measure(t.size, () -> {
             t.admin
                     .alterTopic(topic, OptionalInt.empty(), TopicSettings.NONE.withCleanup(atOnce))
                     .join();
-            await("compaction", () -> t.describe(topic).bytes() < bytes * 0.52);
+            await("compaction", () -> t.bed.rest().firstOffset(topic) == t.size);
         });
         readAll(t, topic, 1, new Tally(t.size, number -> number >= t.size));
     }

@@ -1,5 +1,6 @@
 package io.mq.bench.features;
 
+import io.mq.bench.process.Polling;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -45,7 +46,7 @@ final class Tally {
 
     /** Returns the number of messages that have not arrived yet, or fails if they are overdue. */
     int missing() {
-        if (count < expected && System.nanoTime() - startNanos > Trial.TIMEOUT.toNanos()) {
+        if (count < expected && System.nanoTime() - startNanos > Polling.TIMEOUT.toNanos()) {
             throw new IllegalStateException("only %,d of %,d messages arrived".formatted(count, expected));
         }
         return expected - count;

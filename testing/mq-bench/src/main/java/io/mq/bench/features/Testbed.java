@@ -1,6 +1,7 @@
 package io.mq.bench.features;
 
 import com.google.common.collect.Lists;
+import io.mq.bench.process.Polling;
 import io.mq.client.Admin;
 import io.mq.client.GroupSettings;
 import io.mq.client.Message;
@@ -10,6 +11,7 @@ import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.Node;
 import io.mq.testkit.process.Login;
 import java.io.Closeable;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -100,12 +102,12 @@ final class Testbed implements Closeable {
     }
 
     /** Deletes what a trial has created. */
-    void clear() throws InterruptedException {
+    void clear() throws IOException {
         Admin admin = client().admin();
         List<String> groups = GrpcDriver.all(token -> admin.listGroups(TRIAL_PREFIX, token));
         for (String group : groups) {
             // The server may notice a closed consumer only after its close has returned.
-            Trial.await(
+            Polling.await(
                     "the members to leave",
                     () -> admin.describeGroup(group).join().members().isEmpty());
         }

@@ -5,20 +5,13 @@ import io.mq.client.GroupSettings;
 import io.mq.client.QueueFigures;
 import io.mq.client.TopicInfo;
 import io.mq.client.TopicSettings;
-import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * What a {@link Scenario} works with, for one API and one size. Everything outside {@link #measure} is preparation or
  * verification, and uses the Java client.
  */
 final class Trial {
-
-    /** Far longer than the slowest operation of any scenario. */
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
-
-    private static final long POLL_MILLIS_MAX = 100;
 
     final Testbed bed;
     final Driver driver;
@@ -78,17 +71,6 @@ final class Trial {
     static void expect(String what, long expected, long actual) {
         if (actual != expected) {
             throw new IllegalStateException("expected %,d %s, but found %,d".formatted(expected, what, actual));
-        }
-    }
-
-    /** Polls ever more rarely, because the calls add to the server's cost. */
-    static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long start = System.nanoTime();
-        for (long millis = 1; !condition.getAsBoolean(); millis = Math.min(2 * millis, POLL_MILLIS_MAX)) {
-            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-                throw new IllegalStateException("timed out waiting for " + what);
-            }
-            Thread.sleep(millis);
         }
     }
 

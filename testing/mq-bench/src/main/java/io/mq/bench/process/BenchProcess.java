@@ -93,8 +93,7 @@ public final class BenchProcess implements Closeable {
                 throw failure(null);
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while %s was running".formatted(what), e);
+            throw Polling.interrupted("%s was running".formatted(what));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mq.bench.server;
 
+import io.mq.bench.process.Polling;
 import io.mq.testkit.process.Login;
 import java.io.IOException;
 import java.net.URI;
@@ -30,8 +31,7 @@ public record MetricsPage(String text) {
             }
             return new MetricsPage(response.body());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while reading " + uri, e);
+            throw Polling.interrupted("reading " + uri);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.mq.bench.server;
 
 import io.mq.bench.process.CleanupStack;
+import io.mq.bench.process.Polling;
 import io.mq.testkit.cluster.Cluster;
 import io.mq.testkit.cluster.Cluster.Feature;
 import io.mq.testkit.cluster.LoopbackNetwork;
@@ -44,7 +45,7 @@ public final class Servers {
             try {
                 return Cluster.launch(options, new LoopbackNetwork(), nodes, features);
             } catch (InterruptedException e) {
-                throw interrupted(e);
+                throw Polling.interrupted("starting a cluster");
             }
         });
         try {
@@ -53,12 +54,7 @@ public final class Servers {
         } catch (StuckException e) {
             throw new IOException(e.getMessage(), e);
         } catch (InterruptedException e) {
-            throw interrupted(e);
+            throw Polling.interrupted("starting a cluster");
         }
-    }
-
-    private static IOException interrupted(InterruptedException cause) {
-        Thread.currentThread().interrupt();
-        return new IOException("interrupted while starting a cluster", cause);
     }
 }

@@ -1,5 +1,6 @@
 package io.mq.bench.peers.broker;
 
+import io.mq.bench.process.Polling;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -15,10 +15,6 @@ import java.util.stream.Stream;
 /** A process of a broker or of one of its tools. Its output is written to a file in its working directory. */
 public final class BrokerProcess implements Closeable {
 
-    /** A generous timeout, far above any broker's startup time on two busy cores. */
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
-
-    private static final long POLL_MILLIS = 20;
     private static final int CONNECT_MILLIS = 1000;
 
     private final Process process;
@@ -47,20 +43,22 @@ public final class BrokerProcess implements Closeable {
 
     /** Waits until the process accepts connections on the port. */
     public void awaitPort(int port) throws IOException {
-        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-        while (!accepts(port)) {
-            if (!process.isAlive() || System.nanoTime() > deadline) {
-                throw new IOException("the broker is not responding on port %d; it printed:%n%s"
-                        .formatted(port, Files.readString(output)));
-            }
-            sleep();
+        try {
+            Polling.await("port " + port, () -> {
+                if (!process.isAlive()) {
+                    throw new IOException("the broker has exited");
+                }
+                return accepts(port);
+            });
+        } catch (IOException e) {
+            throw new IOException("%s; it printed:%n%s".formatted(e.getMessage(), Files.readString(output)), e);
         }
     }
 
     /** Waits for the process to exit, and throws unless it succeeds within the timeout. */
     public void awaitSuccess() throws IOException {
         try {
-            if (process.waitFor(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) && process.exitValue() == 0) {
+            if (process.waitFor(Polling.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) && process.exitValue() == 0) {
                 return;
             }
         } catch (InterruptedException e) {
@@ -75,15 +73,6 @@ public final class BrokerProcess implements Closeable {
             return true;
         } catch (IOException e) {
             return false;
-        }
-    }
-
-    private static void sleep() throws IOException {
-        try {
-            Thread.sleep(POLL_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while starting a broker", e);
         }
     }
 

@@ -21,7 +21,7 @@ public enum PublishMode {
     /** Optimized for latency: messages are sent without waiting for a batch to fill. */
     PROMPT;
 
-    /** The in-flight limit of {@link #SINGLE}, which equals the default of {@code mq bench unary}. */
+    /** The in-flight limit of {@link #SINGLE}, which equals that of {@code mq bench calls}. */
     public static final int SINGLES_IN_FLIGHT = 1024;
 
     /** Returns whether {@link #SINGLES_IN_FLIGHT} limits the unacknowledged messages. */

@@ -6,6 +6,7 @@ import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
 import io.mq.bench.peers.broker.QueueClient;
 import io.mq.bench.peers.broker.Traffic;
+import io.mq.bench.process.Polling;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
@@ -73,14 +74,13 @@ final class KafkaBrokerClient implements QueueClient {
                 "delete the topic", admin -> admin.deleteTopics(List.of(topic)).all());
     }
 
-    private void administer(String what, Function<Admin, Future<Void>> call) throws IOException {
+    <T> T administer(String what, Function<Admin, Future<T>> call) throws IOException {
         try (Admin admin = Admin.create(properties(Map.of()))) {
-            call.apply(admin).get();
+            return call.apply(admin).get();
         } catch (ExecutionException e) {
             throw new IOException("Kafka failed to %s: %s".formatted(what, e.getCause()), e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for Kafka to " + what, e);
+            throw Polling.interrupted("waiting for Kafka to " + what);
         }
     }
 

@@ -4,24 +4,17 @@ import io.mq.bench.peers.broker.BrokerProcess;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.process.CleanupStack;
+import io.mq.bench.process.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 
 /** Starts a single Kafka node or a Kafka cluster. */
 final class KafkaServer {
-
-    /** A generous timeout, far above the time that the nodes need to form a cluster on two busy cores. */
-    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(90);
-
-    private static final long POLL_MILLIS = 50;
 
     private KafkaServer() {}
 
@@ -84,20 +77,14 @@ final class KafkaServer {
      * early, but can host replicas only after it has registered with the controllers.
      */
     private static void awaitAll(List<String> addresses) throws IOException {
-        long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", String.join(",", addresses)))) {
-            while (admin.describeCluster().nodes().get().size() < addresses.size()) {
-                if (System.nanoTime() > deadline) {
-                    throw new IOException("not all of Kafka's %d nodes have joined after %s"
-                            .formatted(addresses.size(), JOIN_TIMEOUT));
-                }
-                Thread.sleep(POLL_MILLIS);
-            }
-        } catch (ExecutionException e) {
-            throw new IOException("cannot list Kafka's nodes: " + e.getCause(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while starting Kafka", e);
+        try (KafkaBrokerClient client = new KafkaBrokerClient(addresses, Map.of())) {
+            Polling.await(
+                    "Kafka's nodes to join",
+                    () -> client.administer(
+                                            "list its nodes",
+                                            admin -> admin.describeCluster().nodes())
+                                    .size()
+                            == addresses.size());
         }
     }
 }

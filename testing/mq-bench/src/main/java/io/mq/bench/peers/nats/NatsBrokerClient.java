@@ -5,6 +5,7 @@ import io.mq.bench.peers.broker.BrokerClient;
 import io.mq.bench.peers.broker.Deliveries;
 import io.mq.bench.peers.broker.PublishMode;
 import io.mq.bench.peers.broker.Publisher;
+import io.mq.bench.process.Polling;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Nats;
@@ -39,8 +40,7 @@ final class NatsBrokerClient implements BrokerClient {
         try {
             return Nats.connect(options);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while connecting to NATS", e);
+            throw Polling.interrupted("connecting to NATS");
         }
     }
 

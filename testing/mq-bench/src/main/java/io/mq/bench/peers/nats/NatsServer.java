@@ -4,11 +4,11 @@ import io.mq.bench.peers.broker.BrokerProcess;
 import io.mq.bench.peers.broker.RunningBroker;
 import io.mq.bench.peers.broker.Topology;
 import io.mq.bench.process.CleanupStack;
+import io.mq.bench.process.Polling;
 import io.mq.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,11 +18,6 @@ import java.util.stream.IntStream;
 final class NatsServer {
 
     private static final String LOOPBACK = "127.0.0.1";
-
-    /** A generous timeout, far above the time that the nodes need to form a cluster on two busy cores. */
-    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
-
-    private static final long POLL_MILLIS = 100;
 
     private NatsServer() {}
 
@@ -70,22 +65,15 @@ final class NatsServer {
      * connections before they have formed a cluster and elected a leader.
      */
     private static void awaitJetStream(List<String> addresses) throws IOException {
-        long deadline = System.nanoTime() + JOIN_TIMEOUT.toNanos();
         try (NatsBrokerClient client = new NatsBrokerClient(addresses, 1)) {
-            while (true) {
+            Polling.await("JetStream", () -> {
                 try {
                     client.createTopic("ready");
-                    return;
-                } catch (IOException e) {
-                    if (System.nanoTime() > deadline) {
-                        throw e;
-                    }
+                    return true;
+                } catch (IOException notYet) {
+                    return false;
                 }
-                Thread.sleep(POLL_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while starting NATS", e);
+            });
         }
     }
 
