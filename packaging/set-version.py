@@ -15,6 +15,7 @@ HISTORY = ["CHANGELOG.md", "testing/mq-system-tests/released"]
 CONTEXTS = {
     r"<artifactId>mq[a-z-]*</artifactId>\s*<version>": "-SNAPSHOT",
     r"<mq\.version>": "-SNAPSHOT",
+    r'\bLIBRARY_VERSION = "': "-SNAPSHOT",
     r"\bio\.mq:mq[a-z-]*:": "-SNAPSHOT",
     r'"name": "mq-client",\s*"version": "': "-SNAPSHOT",
     r"\bmq[a-z-]*-": "-SNAPSHOT",  # file names

@@ -1,7 +1,6 @@
 import { checkChoice, checkFlag, checkInteger, checkName, checkOptions } from './checks';
 import { Connection } from './connection';
 import { Consumer } from './consumer';
-import { ConflictError } from './errors';
 import { cancel, type JobStatus, status } from './ids';
 import type { Handler, Payload, Published } from './messages';
 import type { ClientOptions, ConsumerOptions, GroupSettings, PublishOptions, TopicSettings, WorkerOptions } from './options';
@@ -83,7 +82,7 @@ export class Client {
   async createGroup(topic: string, group: string, options: GroupSettings & { mode?: 'queue' | 'log' } = {}): Promise<void> {
     const { mode = 'queue', ...settings } = checkOptions('options', options);
     const ackMode = checkChoice('mode', mode, ['queue', 'log']) === 'log' ? 'LOG' : 'QUEUE';
-    await this.#alterGroup({
+    await this.#connection.call(pb.service.AlterConsumerGroup, {
       consumerGroup: checkName('group', group),
       topics: [checkName('topic', topic)],
       settings: { ...groupSettings(settings), ackMode },
@@ -93,14 +92,7 @@ export class Client {
   /** Changes the given settings, and keeps the others. The group must exist. */
   async alterGroup(group: string, settings: GroupSettings): Promise<void> {
     const request = { consumerGroup: checkName('group', group), settings: groupSettings(settings) };
-    await this.#alterGroup(request);
-  }
-
-  async #alterGroup(request: { consumerGroup: string; topics?: string[]; settings: pb.GroupSettings }): Promise<void> {
-    const stored = await this.#connection.call(pb.service.AlterConsumerGroup, request);
-    // A server that knows these settings always reports the grace period.
-    const ignored = !stored.disconnectGrace && (['disconnectGrace', 'timeLimit'] as const).find((name) => request.settings[name]);
-    if (ignored) throw new ConflictError('UPGRADE_UNFINISHED', `this server has ignored ${ignored}; upgrade it to 0.6.0`);
+    await this.#connection.call(pb.service.AlterConsumerGroup, request);
   }
 
   /** Stops deliveries for `period` milliseconds, or until `resumeGroup`. Workers finish the jobs that they hold. */

@@ -1,8 +1,9 @@
 import type { Metadata } from '@grpc/grpc-js';
+import { version } from '../target/api';
 import type { Channel } from './channel';
 import { checkInteger, TIMER_MILLIS_MAX } from './checks';
 import { Credentials } from './credentials';
-import { type MqError, UnavailableError } from './errors';
+import { ConflictError, type MqError, UnavailableError } from './errors';
 import { Nodes, parseAddresses } from './nodes';
 import type { ClientOptions, Logger } from './options';
 import { retry, timeLeft } from './retry';
@@ -11,6 +12,7 @@ import { Stream } from './stream';
 
 /** The server disconnects a client that pings more than once per second. */
 const KEEPALIVE_MILLIS_MIN = 2000;
+const VERSION_HEADER = 'mq-client-version';
 
 interface Method<Request, Response> {
   path: string;
@@ -45,7 +47,7 @@ export class Connection {
   ): Promise<Response> {
     const encoded = requestSerialize(request);
     const attempt = async (until: number) => {
-      const metadata = await this.#credentials.metadata(until - performance.now());
+      const metadata = await this.#metadata(until - performance.now());
       const channel = await this.#nodes.pick();
       const options = { deadline: Date.now() + timeLeft(until) };
       return new Promise<Response>((resolve, reject) => {
@@ -53,6 +55,7 @@ export class Connection {
           if (error) reject(this.#failed(channel, fromStatus(error)));
           else resolve(response as Response);
         }).on('metadata', (headers: Metadata) => {
+          checkVersion(headers, reject);
           for (const warning of headers.get('mq-warning')) this.logger.warn(`The server warns: ${String(warning)}`);
         });
       });
@@ -61,9 +64,10 @@ export class Connection {
   }
 
   async stream<Request, Response>(method: Method<Request, Response>): Promise<Stream<Request, Response>> {
-    const metadata = await this.#credentials.metadata(this.timeout);
+    const metadata = await this.#metadata(this.timeout);
     const channel = await this.#nodes.pick();
     const call = channel.makeBidiStreamRequest(method.path, method.requestSerialize, method.responseDeserialize, metadata);
+    call.on('metadata', (headers: Metadata) => checkVersion(headers, (error) => call.destroy(error)));
     return new Stream(call, (error) => this.#failed(channel, error));
   }
 
@@ -71,8 +75,26 @@ export class Connection {
     this.#nodes.close();
   }
 
+  async #metadata(timeout: number): Promise<Metadata> {
+    const metadata = await this.#credentials.metadata(timeout);
+    metadata.set(VERSION_HEADER, version);
+    return metadata;
+  }
+
   #failed(channel: Channel, error: MqError): MqError {
     if (error instanceof UnavailableError) this.#nodes.avoid(channel);
     return error;
   }
+}
+
+/** The node that serves a call refuses a newer library, or confirms the header. 0.6.0 and older do neither. */
+function checkVersion(headers: Metadata, fail: (error: MqError) => void): void {
+  if (headers.get(VERSION_HEADER).length > 0) return;
+  const error = new ConflictError(
+    'UPGRADE_UNFINISHED',
+    `this client needs mq ${version} or newer, but the node runs 0.6.0 or older, unless a proxy drops the header ` +
+      `${VERSION_HEADER}; upgrade all nodes first, or use a client of their version`,
+  );
+  error.outcomeUnknown = true;
+  fail(error);
 }

@@ -1,7 +1,7 @@
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { checkChoice, checkName, checkNoOthers } from './checks';
 import type { Connection } from './connection';
-import { ConflictError, MqError } from './errors';
+import { MqError } from './errors';
 import { LogStream } from './log-stream';
 import { Message } from './messages';
 import type { ConsumerOptions } from './options';
@@ -13,12 +13,12 @@ import { Reconnects } from './retry';
 /** Bounds the work that is repeated after a crash. */
 const COMMIT_INTERVAL_MILLIS = 1000;
 
-/** What to commit once a message is processed. Subscribe has neither a stream for commits nor generations. */
+/** What to commit once a message is processed. */
 interface Position {
   partition: number;
   offset: number;
-  stream?: LogStream | undefined;
-  generation?: string | undefined;
+  stream: LogStream;
+  generation: string;
 }
 
 /**
@@ -28,7 +28,7 @@ interface Position {
 export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
   readonly #connection: Connection;
   readonly #name: string;
-  readonly #request: pb.SubscribeRequest & { topic: string };
+  readonly #request: { topic: string; consumerGroup: string; start: pb.StartPosition };
   readonly #autoCommit: boolean;
   readonly #onClosed: () => void;
   readonly #messages = this.#iterate();
@@ -104,7 +104,7 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
           continue;
         }
         this.#current = next.position;
-        next.position.stream?.returnCredit(next.message.payload);
+        next.position.stream.returnCredit(next.message.payload);
         this.#isCallerBusy = true;
         this.#outputs.open();
         yield next.message;
@@ -123,8 +123,7 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
     const reconnects = new Reconnects(this.#name, this.#connection.logger);
     while (!this.#closing) {
       try {
-        await this.#consumeIfSupported(reconnects);
-        await this.#subscribe(reconnects);
+        await this.#consume(reconnects);
       } catch (error) {
         this.#stream?.cancel();
         this.#buffer = [];
@@ -137,14 +136,13 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
     }
   }
 
-  async #consumeIfSupported(reconnects: Reconnects): Promise<void> {
+  async #consume(reconnects: Reconnects): Promise<void> {
     const { topic, consumerGroup, start } = this.#request;
     const call = (this.#stream = await this.#connection.stream(pb.service.Consume));
     call.send({ init: { topics: [topic], consumerGroup, start, decoded: true } });
     if (this.#closing) return call.cancel();
-    const { ready } = await call.read();
+    await call.read();
     reconnects.signedIn = true;
-    if (!ready?.decoded) return call.cancel();
     const stream = new LogStream(call, topic);
     try {
       for (;;) {
@@ -160,25 +158,11 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
     }
   }
 
-  /** Reads from a server before 0.6.0, which moves a partition without waiting for its commit. */
-  async #subscribe(reconnects: Reconnects): Promise<void> {
-    const stream = (this.#stream = await this.#connection.stream(pb.service.Subscribe));
-    stream.send(this.#request);
-    stream.halfClose();
-    while (!this.#closing) {
-      const message = await stream.read();
-      if (message.token) throw new ConflictError('WRONG_ACK_MODE', 'this is a queue group; read it with a worker');
-      reconnects.accepted = true;
-      this.#add(message);
-      await (this.#requested = new Deferred()).promise;
-    }
-    stream.cancel(); // It may have opened during the close.
-  }
-
-  #add(received: pb.Message, stream?: LogStream): void {
+  #add(received: pb.Message, stream: LogStream): void {
     const message = new Message<Data>(received);
     const { partition, offset } = message;
-    this.#buffer.push({ message, position: { partition, offset: offset + 1, stream, generation: stream?.generations.get(partition) } });
+    const generation = stream.generations.get(partition) ?? '0';
+    this.#buffer.push({ message, position: { partition, offset: offset + 1, stream, generation } });
     this.#arrived.resolve();
   }
 
@@ -230,12 +214,12 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
   }
 
   async #commit(position: Position): Promise<void> {
-    const { partition, offset, stream, generation = '0' } = position;
+    const { partition, offset, stream, generation } = position;
     const { timeout } = this.#connection;
     const deadline = performance.now() + timeout;
     const { topic, consumerGroup } = this.#request;
     try {
-      if (!(await stream?.tryCommit(partition, generation, offset, timeout))) {
+      if (!(await stream.tryCommit(partition, generation, offset, timeout))) {
         await this.#connection.call(pb.service.CommitOffset, { topic, consumerGroup, partition, offset }, deadline);
       }
     } catch (error) {

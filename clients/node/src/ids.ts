@@ -1,7 +1,6 @@
 // The status and the cancellation of a job, by the id that its publish returned.
 import { checkName } from './checks';
 import type { Connection } from './connection';
-import { ConflictError, MqError } from './errors';
 import * as pb from './proto';
 
 export interface JobStatus {
@@ -21,8 +20,7 @@ export interface JobStatus {
 
 /** @internal */
 export async function status(connection: Connection, topic: string, group: string, id: string): Promise<JobStatus> {
-  const call = connection.call(pb.service.ExplainDelivery, { ...request(topic, group, id), offset: -1 });
-  const { state, text, attempts, until, reason } = await call.catch(explainOldServer);
+  const { state, text, attempts, until, reason } = await connection.call(pb.service.ExplainDelivery, request(topic, group, id));
   return {
     state: typeof state === 'string' ? (state.toLowerCase() as JobStatus['state']) : 'unknown',
     text,
@@ -34,18 +32,10 @@ export async function status(connection: Connection, topic: string, group: strin
 
 /** @internal */
 export async function cancel(connection: Connection, topic: string, group: string, id: string): Promise<boolean> {
-  return (await connection.call(pb.service.SkipMessages, request(topic, group, id)).catch(explainOldServer)).cancelled;
+  return (await connection.call(pb.service.SkipMessages, request(topic, group, id))).cancelled;
 }
 
 function request(topic: string, group: string, id: unknown) {
   if (typeof id !== 'string') throw new TypeError(`id must be the id of a publish's result, but has the type ${typeof id}`);
   return { topic: checkName('topic', topic), consumerGroup: checkName('group', group), id };
-}
-
-/** A server that does not know the field `id` refuses the offset -1, or the empty list of messages. */
-function explainOldServer(error: unknown): never {
-  if (error instanceof MqError && (error.reason === 'OFFSET_OUT_OF_RANGE' || error.metadata.field === 'messages')) {
-    throw new ConflictError('UPGRADE_UNFINISHED', 'this server cannot find a message by its id; upgrade it to 0.6.0');
-  }
-  throw error;
 }

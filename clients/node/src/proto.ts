@@ -26,7 +26,7 @@ export type { RecordBatch } from '../target/mq/RecordBatch';
 export type { Schedule__Output as Schedule } from '../target/mq/Schedule';
 export type { SettleResult__Output as SettleResult } from '../target/mq/SettleResult';
 export type { Settlement } from '../target/mq/Settlement';
-export type { SubscribeRequest } from '../target/mq/SubscribeRequest';
+export type { StartPosition } from '../target/mq/StartPosition';
 
 const definitions: Record<string, unknown> = fromJSON(schema, { enums: String, defaults: true });
 

@@ -1,5 +1,5 @@
 import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
-import type { MqError } from './errors';
+import { MqError } from './errors';
 import { ignore, TIMED_OUT, within } from './promises';
 import { fromStatus, unavailable } from './status';
 
@@ -51,6 +51,7 @@ export class Stream<Request, Response> {
       if (next !== TIMED_OUT && !next.done) return next.value;
       error = unavailable(next === TIMED_OUT ? SILENT : 'the node has ended the stream');
     } catch (status) {
+      if (status instanceof MqError) throw status;
       error = isStatus(status) ? fromStatus(status) : unavailable(String(status));
     }
     if (this.#timedOut) error = unavailable(SILENT);

@@ -1,6 +1,6 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { Connection } from './connection';
-import { ConflictError, MqError } from './errors';
+import { MqError } from './errors';
 import type { Published } from './messages';
 import type { Batch } from './outgoing';
 import * as pb from './proto';
@@ -13,7 +13,6 @@ import { SHARD_WAIT_MILLIS, type ShardStatus } from './shards';
  */
 export const BATCHES_BEFORE_PRODUCER_ID = 100;
 
-const NO_DEDUPLICATION = ['LIMIT_REACHED', 'UPGRADE_UNFINISHED'];
 const PRODUCER_UNUSABLE = ['PRODUCER_NOT_FOUND', 'PRODUCER_FENCED', 'SEQUENCE_GAP', 'SEQUENCE_FORGOTTEN'];
 
 /** The prefix promises that a repeat goes to the same partition, so the server need not ask the other shards. */
@@ -47,7 +46,7 @@ export class IdempotentWriter {
       const published = await this.#publish({ ...request, deduplicationId: retryId() }, deadline, safeUntil);
       return { ...published, duplicate: false };
     } catch (error) {
-      if (!(error instanceof MqError) || error.outcomeUnknown || !NO_DEDUPLICATION.includes(error.reason)) throw error;
+      if (!(error instanceof MqError) || error.outcomeUnknown || error.reason !== 'LIMIT_REACHED') throw error;
       return this.#publish(request, deadline, 0);
     }
   }
@@ -61,7 +60,7 @@ export class IdempotentWriter {
     } catch (error) {
       if (!(error instanceof MqError) || error.outcomeUnknown) throw error;
       if (PRODUCER_UNUSABLE.includes(error.reason)) return write(withId);
-      if (!NO_DEDUPLICATION.includes(error.reason)) throw error;
+      if (error.reason !== 'LIMIT_REACHED') throw error;
       return write(!withId);
     }
   }
@@ -83,9 +82,6 @@ export class IdempotentWriter {
   }
 
   async #publish(request: pb.PublishRequest, deadline: number, idempotentUntil: number): Promise<Published> {
-    if (request.deduplicationId && !this.deduplicationWindow) {
-      throw new ConflictError('UPGRADE_UNFINISHED', 'this server would ignore a deduplication id; upgrade it');
-    }
     const response = await this.connection.call(pb.service.Publish, request, deadline, idempotentUntil);
     const { partition, offset, duplicate, scheduleId, messageId } = response;
     return { id: scheduleId || messageId, partition, offset: offset.toNumber(), duplicate, ...(scheduleId && { scheduleId }) };

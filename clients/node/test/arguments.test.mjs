@@ -47,14 +47,6 @@ test('headers may be a Map or Headers', () => {
   }
 });
 
-test('a setting that an old server ignores is reported', async (t) => {
-  t.mock.method(Connection.prototype, 'call', async () => ({}));
-  const client = new Client();
-  await client.alterGroup('g', { lease: 5000 });
-  await assert.rejects(client.alterGroup('g', { timeLimit: 5000 }), /ignored timeLimit/);
-  await client.close();
-});
-
 test('arguments that would be ignored or misread are refused', async () => {
   /** @type {any[]} */
   const options = [5, new Map(), { logger: {} }, { tls: 'ca.pem' }, { allowPlaintextSignIn: 'false' }, { user: 'a', password: {} }];

@@ -197,14 +197,6 @@ test('a key keeps its order across single requests and batches', async () => {
   assert.deepEqual(server.requests.map(({ partition }) => partition), [0, 0, 0]);
 });
 
-test('an id is refused if the server would ignore it', async () => {
-  const { server, publisher } = setUp();
-  server.windowSeconds = 0;
-  await assert.rejects(publisher.publish(new Outgoing('t', 'unique', { deduplicationId: '1' })), /UPGRADE_UNFINISHED/);
-  await publisher.publish(new Outgoing('t', 'scheduled', { delay: 1 }));
-  assert.deepEqual(server.stored, ['scheduled']);
-});
-
 test('a payload whose JSON would be empty is refused', () => {
   for (const payload of [Promise.resolve('job'), new Map([[1, 2]]), new Set([1]), new Blob(['job'])]) {
     assert.throws(() => new Outgoing('t', payload), TypeError);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { promisify } from 'node:util';
-import { Server, ServerCredentials, status } from '@grpc/grpc-js';
+import { Metadata, Server, ServerCredentials, status } from '@grpc/grpc-js';
 import { Client } from '../dist/index.js';
 import { service } from '../dist/proto.js';
 
@@ -32,7 +32,9 @@ test('a run with an unknown outcome is not repeated', async (t) => {
 
 test('the list has all pages', async (t) => {
   const client = await clientOf(t, {
-    ListSchedules({ request: { pageToken } }, respond) {
+    ListSchedules(call, respond) {
+      const { pageToken } = call.request;
+      call.sendMetadata(Metadata.fromHttp2Headers({ 'mq-client-version': 'accepted' }));
       respond(null, { schedules: [{ name: pageToken || 'a' }], nextPageToken: pageToken ? '' : 'b' });
     },
   });

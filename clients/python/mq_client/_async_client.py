@@ -11,7 +11,6 @@ from . import _ids, _proto as pb, _schedules
 from ._checks import check_name, check_options
 from ._connection import Connection
 from ._consumer import AsyncConsumer
-from ._errors import ConflictError
 from ._handler import Handler
 from ._home_loop import HomeLoop, run_on
 from ._ids import JobStatus
@@ -101,13 +100,13 @@ class AsyncClient:
             raise ValueError(f"mode must be 'queue' or 'log', but is {mode!r}")
         fields = {"ack_mode": mode.upper(), **_fields(settings, GroupSettings)}
         request = pb.AlterConsumerGroupRequest(consumer_group=group, topics=[topic], settings=fields)
-        await self._alter_group(request)
+        await self._connection.call("AlterConsumerGroup", request, pb.GroupSettings)
 
     async def alter_group(self, group: str, **settings: Unpack[GroupSettings]) -> None:
         """Changes the given settings, and keeps the others. The group must exist."""
         check_name("group", group)
         request = pb.AlterConsumerGroupRequest(consumer_group=group, settings=_fields(settings, GroupSettings))
-        await self._alter_group(request)
+        await self._connection.call("AlterConsumerGroup", request, pb.GroupSettings)
 
     async def pause_group(self, group: str, period: Seconds | None = None) -> None:
         """Stops deliveries for a period, or until `resume_group`. Workers finish the jobs that they hold."""
@@ -168,13 +167,6 @@ class AsyncClient:
 
     async def __aexit__(self, *_: object) -> None:
         await self.close()
-
-    async def _alter_group(self, request: pb.AlterConsumerGroupRequest) -> None:
-        stored = await self._connection.call("AlterConsumerGroup", request, pb.GroupSettings)
-        # A server that knows these settings always reports the grace period.
-        for name in ("disconnect_grace", "time_limit"):
-            if request.settings.HasField(name) and not stored.HasField("disconnect_grace"):
-                raise ConflictError("UPGRADE_UNFINISHED", f"this server has ignored {name}; upgrade it to 0.6.0")
 
     def _submit(self, message: Outgoing, *, enqueued: bool) -> asyncio.Future[Published]:
         future: asyncio.Future[Published] = asyncio.get_running_loop().create_future()

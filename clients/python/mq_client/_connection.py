@@ -2,7 +2,7 @@
 
 import asyncio
 import math
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Callable, Iterable, Sequence
 from contextlib import asynccontextmanager, suppress
 from time import monotonic
 from typing import Generic, TypeVar
@@ -11,17 +11,19 @@ import grpc
 from google.protobuf.message import Message
 
 from ._credentials import Credentials
-from ._errors import MqError, UnavailableError, closed, from_status, unavailable
+from ._errors import ConflictError, MqError, UnavailableError, closed, from_status, unavailable
 from ._home_loop import HomeLoop, run_on
 from ._nodes import Nodes, parse_addresses
 from ._options import ClientOptions
 from ._retry import log, retry, time_left
 from ._times import seconds
+from ._version import VERSION
 
 R = TypeVar("R", bound=Message)
 _SERVICE = "/mq.MessageQueueService/"
 # A cancellation discards the requests that gRPC has not written yet.
 _LAST_REQUEST_SECONDS = 0.25
+_VERSION_HEADER = "mq-client-version"
 
 
 class Stream(Generic[R]):
@@ -35,6 +37,7 @@ class Stream(Generic[R]):
         self._requests: asyncio.Queue[Message | None] = asyncio.Queue()
         self._writer = asyncio.create_task(self._write())
         self._cancelled = False
+        self._is_checked = False
 
     def send(self, request: Message) -> None:
         self.unwritten += 1
@@ -68,6 +71,9 @@ class Stream(Generic[R]):
                 timer.cancel()
         if response is grpc.aio.EOF:
             raise unavailable("the node has ended the stream")
+        if not self._is_checked:
+            _check_version(await self._call.initial_metadata())
+            self._is_checked = True
         return _decode(self._response, response)
 
     async def _write(self) -> None:
@@ -104,11 +110,13 @@ class Connection:
         encoded = request.SerializeToString()
 
         async def attempt(until: float) -> R:
-            metadata = await self._credentials.metadata(until - monotonic())
+            metadata = await self._metadata(until - monotonic())
             async with self._channel() as channel:
                 call = channel.unary_unary(_SERVICE + method)(encoded, metadata=metadata, timeout=time_left(until))
                 result = _decode(response, await call)
-                for name, value in await call.initial_metadata() or ():
+                headers = await call.initial_metadata()
+                _check_version(headers)
+                for name, value in headers or ():
                     if name == "mq-warning":
                         log.warning("The server warns: %s", value)
                 return result
@@ -118,7 +126,7 @@ class Connection:
 
     @asynccontextmanager
     async def stream(self, method: str, response: type[R]) -> AsyncIterator[Stream[R]]:
-        metadata = await self._credentials.metadata(self.timeout)
+        metadata = await self._metadata(self.timeout)
         async with self._channel() as channel:
             stream = Stream(channel.stream_stream(_SERVICE + method)(metadata=metadata), response)
             try:
@@ -129,6 +137,9 @@ class Connection:
     async def close(self) -> None:
         self._closed = True
         await self._disconnect(list(self._nodes))
+
+    async def _metadata(self, timeout: float) -> tuple[tuple[str, str], ...]:
+        return ((_VERSION_HEADER, VERSION), *await self._credentials.metadata(timeout))
 
     async def _disconnect(self, loops: list[asyncio.AbstractEventLoop]) -> None:
         for loop in loops:
@@ -162,6 +173,18 @@ class Connection:
             if isinstance(error, UnavailableError):
                 nodes.avoid(channel)
             raise error from None
+
+
+def _check_version(headers: Iterable[tuple[str, object]] | None) -> None:
+    """The node that serves a call refuses a newer library, or confirms the header. 0.6.0 and older do neither."""
+    if all(name != _VERSION_HEADER for name, _ in headers or ()):
+        error = ConflictError(
+            "UPGRADE_UNFINISHED",
+            f"this client needs mq {VERSION} or newer, but the node runs 0.6.0 or older, unless a proxy drops the "
+            f"header {_VERSION_HEADER}; upgrade all nodes first, or use a client of their version",
+        )
+        error.outcome_unknown = True
+        raise error
 
 
 def _decode(message_type: type[R], encoded: bytes) -> R:

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from . import _proto as pb
 from ._connection import Connection
-from ._errors import ConflictError, MqError
+from ._errors import MqError
 from ._log_stream import LogStream
 from ._messages import Message
 from ._outputs import Outputs
@@ -20,17 +20,15 @@ from ._times import timestamp
 
 # Bounds the work that is repeated after a crash.
 _COMMIT_INTERVAL_SECONDS = 1.0
-# For Subscribe. Few, because each may have megabytes. gRPC's flow control holds back the rest.
-_BUFFERED_MAX = 8
 
 
 class _Position(NamedTuple):
-    """What to commit once a message is processed. Subscribe has neither a stream for commits nor generations."""
+    """What to commit once a message is processed."""
 
     partition: int
     offset: int
-    stream: LogStream | None = None
-    generation: int = 0
+    stream: LogStream
+    generation: int
 
 
 class AsyncConsumer:
@@ -44,9 +42,10 @@ class AsyncConsumer:
             raise ValueError("a consumer needs the name of its group")
         self._connection = connection
         self._name = f"The consumer of group '{group}'"
-        self._request = pb.SubscribeRequest(topic=topic, consumer_group=group, start=_position(start))
+        self._topic, self._group = topic, group
+        self._init = pb.ConsumeInit(topics=[topic], consumer_group=group, start=_position(start), decoded=True)
         self._buffer: deque[tuple[Message, _Position]] = deque()
-        self._arrived, self._taken = asyncio.Event(), asyncio.Event()
+        self._arrived = asyncio.Event()
         self._caller_idle = asyncio.Event()
         self._caller_idle.set()
         self._current: _Position | None = None
@@ -77,9 +76,7 @@ class AsyncConsumer:
                 raise self._outputs.failure
             if self._buffer:
                 message, self._current = self._buffer.popleft()
-                if self._current.stream:
-                    self._current.stream.return_credit(message.payload)
-                self._taken.set()
+                self._current.stream.return_credit(message.payload)
                 self._caller_idle.clear()
                 return message
             if self._failure:
@@ -145,14 +142,14 @@ class AsyncConsumer:
     async def _commit(self, position: _Position) -> None:
         partition, offset, stream, generation = position
         deadline = monotonic() + self._connection.timeout
-        if not (stream and await stream.try_commit(partition, generation, offset, self._connection.timeout)):
+        if not await stream.try_commit(partition, generation, offset, self._connection.timeout):
             await self._commit_without_stream(partition, offset, deadline)
         if self._uncommitted.get(partition) is position:
             del self._uncommitted[partition]
 
     async def _commit_without_stream(self, partition: int, offset: int, deadline: float) -> None:
         request = pb.CommitOffsetRequest(
-            topic=self._request.topic, consumer_group=self._request.consumer_group, partition=partition, offset=offset
+            topic=self._topic, consumer_group=self._group, partition=partition, offset=offset
         )
         try:
             await self._connection.call("CommitOffset", request, pb.CommitOffsetResponse, deadline)
@@ -186,8 +183,7 @@ class AsyncConsumer:
         try:
             while not self._closing:
                 try:
-                    await self._consume_if_supported(reconnects)
-                    await self._subscribe(reconnects)
+                    await self._consume(reconnects)
                 except MqError as error:
                     self._buffer.clear()
                     await reconnects.pause_or_raise(error)
@@ -199,16 +195,12 @@ class AsyncConsumer:
             self._failure = error
             self._arrived.set()
 
-    async def _consume_if_supported(self, reconnects: Reconnects) -> None:
-        topic, group = self._request.topic, self._request.consumer_group
-        init = pb.ConsumeInit(topics=[topic], consumer_group=group, start=self._request.start, decoded=True)
+    async def _consume(self, reconnects: Reconnects) -> None:
         async with self._connection.stream("Consume", pb.ConsumeResponse) as call:
-            call.send(pb.ConsumeRequest(init=init))
-            ready = (await call.read()).ready
+            call.send(pb.ConsumeRequest(init=self._init))
+            await call.read()
             reconnects.signed_in = True
-            if not ready.decoded:
-                return
-            stream = LogStream(call, topic)
+            stream = LogStream(call, self._topic)
             try:
                 while True:
                     event = await stream.read()
@@ -216,28 +208,14 @@ class AsyncConsumer:
                     if isinstance(event, pb.Revoked):
                         self._revoke(stream, event)
                     else:
-                        self._add(event, stream, stream.generations[event.partition])
+                        self._add(event, stream)
             finally:
                 stream.end()
 
-    def _add(self, message: pb.Message, stream: LogStream | None = None, generation: int = 0) -> None:
+    def _add(self, message: pb.Message, stream: LogStream) -> None:
+        generation = stream.generations[message.partition]
         self._buffer.append((Message(message), _Position(message.partition, message.offset + 1, stream, generation)))
         self._arrived.set()
-
-    async def _subscribe(self, reconnects: Reconnects) -> None:
-        """Reads from a server before 0.6.0, which moves a partition without waiting for its commit."""
-        async with self._connection.stream("Subscribe", pb.Message) as stream:
-            stream.send(self._request)
-            stream.half_close()
-            while True:
-                message = await stream.read()
-                if message.token:
-                    raise ConflictError("WRONG_ACK_MODE", "this is a queue group; read it with a worker")
-                reconnects.accepted = True
-                self._add(message)
-                if len(self._buffer) >= _BUFFERED_MAX:
-                    self._taken.clear()
-                    await self._taken.wait()
 
 
 def _position(start: str | datetime) -> pb.StartPosition:

@@ -1,7 +1,5 @@
 """The status and the cancellation of a job, by the id that its publish returned."""
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Literal, cast
@@ -9,7 +7,6 @@ from typing import Literal, cast
 from . import _proto as pb
 from ._checks import check_name
 from ._connection import Connection
-from ._errors import ConflictError, MqError
 from ._times import to_seconds
 
 State = Literal[
@@ -33,9 +30,9 @@ class JobStatus:
 
 
 async def status(connection: Connection, topic: str, group: str, id: str) -> JobStatus:
-    with _lookup(topic, group, id):
-        request = pb.ExplainDeliveryRequest(topic=topic, consumer_group=group, id=id, offset=-1)
-        found = await connection.call("ExplainDelivery", request, pb.Explanation)
+    _check_names(topic, group, id)
+    request = pb.ExplainDeliveryRequest(topic=topic, consumer_group=group, id=id)
+    found = await connection.call("ExplainDelivery", request, pb.Explanation)
     constant = found.DESCRIPTOR.fields_by_name["state"].enum_type.values_by_number.get(found.state)
     state = cast(State, constant.name.lower() if constant else "unknown")
     until = datetime.fromtimestamp(to_seconds(found.until), timezone.utc) if found.HasField("until") else None
@@ -43,21 +40,12 @@ async def status(connection: Connection, topic: str, group: str, id: str) -> Job
 
 
 async def cancel(connection: Connection, topic: str, group: str, id: str) -> bool:
-    with _lookup(topic, group, id):
-        request = pb.QueuedMessages(topic=topic, consumer_group=group, id=id)
-        return (await connection.call("SkipMessages", request, pb.ChangedMessages)).cancelled
+    _check_names(topic, group, id)
+    request = pb.QueuedMessages(topic=topic, consumer_group=group, id=id)
+    return (await connection.call("SkipMessages", request, pb.ChangedMessages)).cancelled
 
 
-@contextmanager
-def _lookup(topic: str, group: str, id: str) -> Iterator[None]:
+def _check_names(topic: str, group: str, id: str) -> None:
     check_name("topic", topic)
     check_name("group", group)
     check_name("id", id)
-    try:
-        yield
-    except MqError as error:
-        # A server that does not know the field `id` refuses the offset -1, or the empty list of messages.
-        if error.reason == "OFFSET_OUT_OF_RANGE" or error.metadata.get("field") == "messages":
-            text = "this server cannot find a message by its id; upgrade it to 0.6.0"
-            raise ConflictError("UPGRADE_UNFINISHED", text) from None
-        raise

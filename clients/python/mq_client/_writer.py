@@ -8,7 +8,7 @@ from time import monotonic
 
 from . import _proto as pb
 from ._connection import Connection
-from ._errors import ConflictError, MqError
+from ._errors import MqError
 from ._messages import Published
 from ._retry import retry
 from ._shards import SHARD_WAIT_SECONDS, ShardStatus
@@ -17,7 +17,6 @@ from ._shards import SHARD_WAIT_SECONDS, ShardStatus
 # batches takes a producer id, so that short scripts cannot use them up.
 BATCHES_BEFORE_PRODUCER_ID = 100
 
-_NO_DEDUPLICATION = ("LIMIT_REACHED", "UPGRADE_UNFINISHED")
 _PRODUCER_UNUSABLE = ("PRODUCER_NOT_FOUND", "PRODUCER_FENCED", "SEQUENCE_GAP", "SEQUENCE_FORGOTTEN")
 
 
@@ -54,7 +53,7 @@ class IdempotentWriter:
             published = await self._publish(request, deadline, safe_until)
             return published._replace(duplicate=False)._with_id(published.id)
         except MqError as error:
-            if error.outcome_unknown or error.reason not in _NO_DEDUPLICATION:
+            if error.outcome_unknown or error.reason != "LIMIT_REACHED":
                 raise
         request.deduplication_id = ""
         return await self._publish(request, deadline, idempotent_until=0)
@@ -67,7 +66,7 @@ class IdempotentWriter:
         try:
             return await first(partition, batch, deadline)
         except MqError as error:
-            if error.outcome_unknown or error.reason not in _NO_DEDUPLICATION + _PRODUCER_UNUSABLE:
+            if error.outcome_unknown or error.reason not in ("LIMIT_REACHED", *_PRODUCER_UNUSABLE):
                 raise
             fallback = first if error.reason in _PRODUCER_UNUSABLE else second
         self._batches = 0
@@ -88,8 +87,6 @@ class IdempotentWriter:
         return True
 
     async def _publish(self, request: pb.PublishRequest, deadline: float, idempotent_until: float) -> Published:
-        if request.deduplication_id and not self.deduplication_window:
-            raise ConflictError("UPGRADE_UNFINISHED", "this server would ignore a deduplication id; upgrade it")
         response = await self._connection.call("Publish", request, pb.PublishResponse, deadline, idempotent_until)
         published = Published(response.partition, response.offset, response.duplicate, response.schedule_id or None)
         return published._with_id(response.schedule_id or response.message_id)

@@ -66,11 +66,6 @@ class ArgumentsTest(unittest.TestCase):
             with self.subTest(name), self.assertRaisesRegex((TypeError, ValueError), name):
                 call()
 
-    def test_setting_that_an_old_server_ignores_is_reported(self) -> None:
-        with patch("mq_client._connection.Connection.call", return_value=pb.GroupSettings()), Client() as client:
-            client.alter_group("g", lease=5)
-            self.assertRaisesRegex(MqError, "ignored time_limit", client.alter_group, "g", time_limit=5)
-
     def test_every_exception_survives_pickling(self) -> None:
         errors: list[Exception] = [Retry("busy", delay=5), Retry(reason="busy", delay=0), Reject("malformed")]
         for exported in vars(mq_client).values():

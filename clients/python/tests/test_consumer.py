@@ -1,18 +1,52 @@
 import asyncio
 import unittest
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager, nullcontext
+from contextlib import asynccontextmanager
 from typing import Any
 from unittest.mock import AsyncMock, Mock, patch
 
-from mq_client import AsyncConsumer, _proto as pb
+from mq_client import AsyncConsumer, MqError, _proto as pb
 from mq_client._errors import unavailable
 
 
-def old_server(subscribe: Any, call: Any) -> Mock:
-    """A connection to a server that ignores `decoded`."""
-    consume = nullcontext(Mock(read=AsyncMock(return_value=pb.ConsumeResponse())))
-    return Mock(stream=lambda method, _: consume if method == "Consume" else subscribe(), call=call, timeout=60)
+def log_server(messages: Any, call: Any) -> Mock:
+    """A connection whose streams assign partition 0, send the messages, and pass each commit on to `call`."""
+
+    @asynccontextmanager
+    async def stream(*_: object) -> AsyncIterator[Mock]:
+        responses: asyncio.Queue[pb.ConsumeResponse | MqError] = asyncio.Queue()
+        responses.put_nowait(pb.ConsumeResponse(ready={}))
+        responses.put_nowait(pb.ConsumeResponse(assigned={}))
+
+        async def deliver(source: Mock) -> None:
+            try:
+                while True:
+                    responses.put_nowait(pb.ConsumeResponse(message=await source.read()))
+            except MqError as error:
+                responses.put_nowait(error)
+
+        async def commit(request: pb.ConsumeCommit) -> None:
+            await call("Consume", request)
+            responses.put_nowait(pb.ConsumeResponse(committed={"offset": request.offset}))
+
+        def send(request: pb.ConsumeRequest) -> None:
+            if request.HasField("commit"):
+                tasks.append(asyncio.create_task(commit(request.commit)))
+
+        async def read() -> pb.ConsumeResponse:
+            if isinstance(response := await responses.get(), MqError):
+                raise response
+            return response
+
+        async with messages() as source:
+            tasks = [asyncio.create_task(deliver(source))]
+            try:
+                yield Mock(read=read, send=send)
+            finally:
+                for task in tasks:
+                    task.cancel()
+
+    return Mock(stream=stream, call=call, timeout=60)
 
 
 class ConsumerTest(unittest.IsolatedAsyncioTestCase):
@@ -30,7 +64,7 @@ class ConsumerTest(unittest.IsolatedAsyncioTestCase):
             await asyncio.sleep(0)
             committed.append(request.offset)
 
-        consumer = AsyncConsumer(old_server(stream, call), "t", "g")
+        consumer = AsyncConsumer(log_server(stream, call), "t", "g")
         for offset in range(2):
             messages.put_nowait(pb.Message(offset=offset))
             await anext(consumer)
@@ -49,7 +83,7 @@ class ConsumerTest(unittest.IsolatedAsyncioTestCase):
 
             async def read() -> pb.Message:
                 if not messages:
-                    while consumer._buffer:
+                    while not consumer._current:
                         await asyncio.sleep(0)
                     raise unavailable("the stream has ended")
                 return messages.pop()
@@ -57,7 +91,7 @@ class ConsumerTest(unittest.IsolatedAsyncioTestCase):
             yield Mock(read=read)
 
         with patch("mq_client._retry.Reconnects.pause_or_raise"):
-            async with AsyncConsumer(old_server(stream, call), "t", "g") as consumer:
+            async with AsyncConsumer(log_server(stream, call), "t", "g") as consumer:
                 for offset in range(2):
                     self.assertEqual((await anext(consumer)).offset, offset)
                     for _ in range(20):  # The stream ends while the message is being processed.

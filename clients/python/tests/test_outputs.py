@@ -7,7 +7,7 @@ from unittest.mock import Mock, patch
 
 from mq_client import AsyncClient, Client, InvalidArgumentError, Job, _proto as pb
 from mq_client._handler import Handler, HandlerRunner
-from test_consumer import old_server
+from test_consumer import log_server
 from test_publishing import FakeConnection
 
 
@@ -62,7 +62,7 @@ class OutputsTest(unittest.IsolatedAsyncioTestCase):
         async def call(_: str, request: Any, *__: object) -> None:
             self.committed.append((request.offset, list(self.server.stored)))
 
-        self.async_client._connection = old_server(stream, call)
+        self.async_client._connection = log_server(stream, call)
 
     def test_consumer_commits_after_its_messages_are_stored_and_stops_at_a_failure(self) -> None:
         self.serve(b"good", b"invalid")

@@ -119,13 +119,6 @@ class PublishingTest(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(self.server.stored, [b"slow", b"cancelled", b"last"])
         self.assertTrue(all(request.HasField("partition") for request in self.server.requests))
 
-    async def test_id_is_refused_if_the_server_would_ignore_it(self) -> None:
-        self.server.window = 0
-        with self.assertRaisesRegex(MqError, "UPGRADE_UNFINISHED"):
-            await self.client.publish("t", "unique", deduplication_id="1")
-        await self.client.publish("t", "scheduled", delay=1)
-        self.assertEqual(self.server.stored, [b"scheduled"])
-
     async def test_attempt_after_an_unknown_outcome_must_end_within_the_window(self) -> None:
         attempt = AsyncMock(side_effect=[unknown_outcome(), "stored"])
         await retry(attempt, math.inf, idempotent_until=1e12)

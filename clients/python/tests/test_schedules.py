@@ -23,7 +23,8 @@ class SchedulesTest(unittest.TestCase):
         self.runs += 1
         context.abort(grpc.StatusCode.UNAVAILABLE, "connection lost")
 
-    def _list_two_pages(self, request: bytes, _: grpc.ServicerContext) -> bytes:
+    def _list_two_pages(self, request: bytes, context: grpc.ServicerContext) -> bytes:
+        context.send_initial_metadata([("mq-client-version", "accepted")])
         token = pb.ListSchedulesRequest.FromString(request).page_token
         page = pb.ListSchedulesResponse(schedules=[{"name": token or "a"}], next_page_token="" if token else "b")
         return bytes(page.SerializeToString())

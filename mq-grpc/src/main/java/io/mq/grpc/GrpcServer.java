@@ -34,6 +34,7 @@ import io.mq.grpc.forward.Routing;
 import io.mq.grpc.publish.LargePublishes;
 import io.mq.grpc.service.AdminService;
 import io.mq.grpc.service.BatchCalls;
+import io.mq.grpc.service.ClientVersionCheck;
 import io.mq.grpc.service.ConnectionCalls;
 import io.mq.grpc.service.HealthReporter;
 import io.mq.grpc.service.LeaderWatches;
@@ -170,11 +171,12 @@ public final class GrpcServer implements Closeable {
                             .in(new MessageQueueService(responses, loops, auth, coordinators, queries).bindService()));
             ServerServiceDefinition queue = RequestParsing.of(new Warnings()
                     .in(batches.in(new QueueCalls(auth, responses).in(new RepeatingCalls(auth, responses).in(basic)))));
+            ServerServiceDefinition checked =
+                    ServerInterceptors.intercept(new LargePublishes(memory, loops).in(queue), new ClientVersionCheck());
             Server server = builder(config, loops, outboundFlows, memory)
                     .protocolNegotiator(TlsDetection.of(tls.server()))
                     .addServices(localServices(admin, health, longLived))
-                    .fallbackHandlerRegistry(
-                            new Routing(broker, new LargePublishes(memory, loops).in(queue), forwarding))
+                    .fallbackHandlerRegistry(new Routing(broker, checked, forwarding))
                     .addTransportFilter(forwarding)
                     .addTransportFilter(new ClientConnections(outboundFlows, sessions.clients()))
                     .intercept(auth)
@@ -265,7 +267,8 @@ public final class GrpcServer implements Closeable {
                         ProtoReflectionServiceV1.newInstance(),
                         io.grpc.protobuf.services.ProtoReflectionService.newInstance(),
                         ChannelzService.newInstance(CHANNELZ_PAGE))
-                .map(service -> ServerInterceptors.intercept(RequestParsing.of(service.bindService()), longLived))
+                .map(service -> ServerInterceptors.intercept(
+                        RequestParsing.of(service.bindService()), longLived, new ClientVersionCheck()))
                 .toList();
     }
 

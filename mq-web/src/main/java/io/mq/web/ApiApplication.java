@@ -1,5 +1,6 @@
 package io.mq.web;
 
+import io.mq.web.forward.ClientVersionFilter;
 import io.mq.web.forward.ForwardedResource;
 import io.mq.web.forward.ForwardingFilter;
 import io.mq.web.representation.AccessText;
@@ -63,6 +64,7 @@ public class ApiApplication extends Application {
                 SignInResource.class,
                 AccessText.class,
                 ForwardedResource.class,
-                ForwardingFilter.class);
+                ForwardingFilter.class,
+                ClientVersionFilter.class);
     }
 }

@@ -51,6 +51,7 @@ final class ClassArchiveTraining {
                 .getBytes(UTF_8);
         HttpServer http = HttpServer.create(anyPort, 0);
         http.createContext("/", exchange -> {
+            exchange.getResponseHeaders().set("mq-client-version", "accepted");
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(answer);
             exchange.close();

@@ -194,6 +194,7 @@ class BackupCommandTest extends WithRecordingNode {
     private static Server startGrpc() throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new DamagedStreams())
+                .intercept(new AcceptAnyVersion())
                 .build()
                 .start();
     }

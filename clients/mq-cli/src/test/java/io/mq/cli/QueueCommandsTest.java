@@ -77,7 +77,7 @@ class QueueCommandsTest extends WithRecordingNode {
     }
 
     @Test
-    void dryRunOfADiscardByReasonUsesOnlyWhatOlderNodesHave() {
+    void dryRunOfADiscardByReasonNeedsNoTableOfPatterns() {
         responder = request -> "{\"changed\": 3}";
 
         assertThat(mq.run("dead-letters discard g t --reason x --dry-run").errors())

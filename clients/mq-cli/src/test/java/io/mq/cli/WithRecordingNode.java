@@ -26,6 +26,9 @@ public abstract class WithRecordingNode {
     protected TestShell mq;
     private HttpServer node;
 
+    /** False imitates a node of 0.6.0. */
+    protected volatile boolean acceptsVersion = true;
+
     @BeforeEach
     protected void startNode(@TempDir Path home) throws IOException {
         node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -40,6 +43,9 @@ public abstract class WithRecordingNode {
         String request = (exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body).strip();
         requests.add(request);
         authorizationHeaders.addAll(exchange.getRequestHeaders().getOrDefault("Authorization", List.of()));
+        if (acceptsVersion) {
+            exchange.getResponseHeaders().set("mq-client-version", "accepted");
+        }
         exchange.sendResponseHeaders(status, 0);
         exchange.getResponseBody().write(responder.apply(request).getBytes(UTF_8));
         exchange.close();

@@ -2,7 +2,6 @@ package io.mq.client;
 
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
-import io.mq.client.internal.support.Errors;
 import io.mq.client.internal.support.Times;
 import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.AlterTopicRequest;
@@ -244,13 +243,7 @@ public final class Admin {
                 .addAllTopics(topics)
                 .build();
         return Unary.call(connection, MessageQueueServiceGrpc.getAlterConsumerGroupMethod(), request)
-                .thenApply(stored -> {
-                    if (settings.timeLimit().or(settings::disconnectGrace).isPresent()
-                            && !stored.hasDisconnectGrace()) {
-                        throw Errors.serverTooOld("ignores time_limit and disconnect_grace");
-                    }
-                    return new GroupSettings(stored);
-                });
+                .thenApply(GroupSettings::new);
     }
 
     /** Stops deliveries until {@link #resumeGroup}. The consumers stay connected, and can finish what they hold. */

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param durability the durability that the message had reached when it was acknowledged; empty for a duplicate
  * @param duplicate true if an earlier attempt had already stored the message but the server's response was lost, or
  *     if the message repeats a deduplication id. The message is still stored only once.
- * @param topicId the topic's id, or 0 from a server before 0.6.0. {@link #equals} ignores it.
+ * @param topicId the topic's id. {@link #equals} ignores it.
  */
 public record Published(int partition, long offset, Optional<Durability> durability, boolean duplicate, int topicId) {
 
@@ -19,7 +19,7 @@ public record Published(int partition, long offset, Optional<Durability> durabil
         this(partition, offset, durability, duplicate, 0);
     }
 
-    /** Returns the id for {@link QueueAdmin#status} and {@link QueueAdmin#cancel}. Empty if the server reports none. */
+    /** Returns the id for {@link QueueAdmin#status} and {@link QueueAdmin#cancel}. Empty if the topic id is 0. */
     public String id() {
         return topicId == 0 ? "" : topicId + "-" + partition + "-" + offset;
     }

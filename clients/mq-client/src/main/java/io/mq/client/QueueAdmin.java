@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.connection.Unary;
 import io.mq.client.internal.support.Arguments;
-import io.mq.client.internal.support.Errors;
 import io.mq.proto.ChangedMessages;
 import io.mq.proto.EditMessageRequest;
 import io.mq.proto.ExplainDeliveryRequest;
@@ -62,9 +61,8 @@ public final class QueueAdmin {
                 .setTopic(topic)
                 .setConsumerGroup(group)
                 .setId(id)
-                .setOffset(-1)
                 .build();
-        return callWithId(MessageQueueServiceGrpc.getExplainDeliveryMethod(), request)
+        return Unary.call(connection, MessageQueueServiceGrpc.getExplainDeliveryMethod(), request)
                 .thenApply(Explanation::of);
     }
 
@@ -80,20 +78,8 @@ public final class QueueAdmin {
                 .setConsumerGroup(group)
                 .setId(id)
                 .build();
-        return callWithId(MessageQueueServiceGrpc.getSkipMessagesMethod(), request)
+        return Unary.call(connection, MessageQueueServiceGrpc.getSkipMessagesMethod(), request)
                 .thenApply(ChangedMessages::getCancelled);
-    }
-
-    /** A server that does not know the field {@code id} refuses the offset -1, or the empty list of messages. */
-    private <Q, A> CompletableFuture<A> callWithId(MethodDescriptor<Q, A> method, Q request) {
-        return Unary.call(connection, method, request).exceptionally(failure -> {
-            MqException why = Errors.of(failure);
-            if (!why.reason().equals("OFFSET_OUT_OF_RANGE")
-                    && !"messages".equals(why.metadata().get("field"))) {
-                throw why;
-            }
-            throw Errors.serverTooOld("cannot find a message by its id");
-        });
     }
 
     /**

@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
  * were leased again in the meantime. After a fatal error, such as the deletion of the topic, polls throw.
  *
  * <p>A group's time limit ends the leases, but interrupts no thread; see {@link LeasedMessage#isLeaseLost}. Prefetched
- * messages go back after a tenth of the limit. A receiver needs a server of version 0.4 or later.
+ * messages go back after a tenth of the limit.
  */
 public final class QueueReceiver implements AutoCloseable {
 

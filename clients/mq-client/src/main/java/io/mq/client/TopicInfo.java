@@ -82,8 +82,7 @@ public record TopicInfo(
                 proto.getMessages(),
                 proto.getBytes(),
                 proto.getScheduled(),
-                // A broker that predates tiered storage reports neither size.
-                proto.getTieredBytes() == 0 ? proto.getBytes() : proto.getLocalBytes(),
+                proto.getLocalBytes(),
                 proto.getTieredBytes());
     }
 }

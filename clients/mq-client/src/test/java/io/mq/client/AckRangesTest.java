@@ -48,21 +48,6 @@ class AckRangesTest {
         }
     }
 
-    @Test
-    void rangesAreResentAsSingleAcksToAnOlderServer() throws InterruptedException {
-        try (FakeServer server = FakeServer.start(queue.bindService());
-                MqClient client =
-                        MqClient.forAddress("localhost", server.port()).build()) {
-            QueueWorker worker = sendRanges(client);
-
-            queue.acceptsRanges = false;
-            queue.fail(Status.UNAVAILABLE);
-
-            assertThat(queue.nextRequest()).startsWith("2-a+0", "3-a+0", "4-a+0", "6-a+0", "7-b+0", "8-b+0");
-            worker.close(Duration.ZERO);
-        }
-    }
-
     /** Delays the response to the first ack, so that the later acks share a request. The last message stays unsettled. */
     private QueueWorker sendRanges(MqClient client) throws InterruptedException {
         WorkerConfig config = WorkerConfig.group("g", "t")

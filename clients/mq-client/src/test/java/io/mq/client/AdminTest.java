@@ -81,6 +81,7 @@ class AdminTest {
                     .setBytes(200))
             .setMessages(30)
             .setBytes(300)
+            .setLocalBytes(300)
             .build();
 
     private static final TopicInfo TOPIC = new TopicInfo(

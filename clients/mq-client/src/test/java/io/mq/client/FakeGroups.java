@@ -141,10 +141,12 @@ final class FakeGroups {
     private void assign(TopicPartition partition, FakeConsumeStream stream) {
         owners.put(partition, stream);
         long generation = generations.merge(partition, 1L, Long::sum);
-        stream.assign(
-                partition,
-                generation,
-                committed.containsKey(partition) ? committed.get(partition) : start(stream, partition));
+        long offset = committed.containsKey(partition) ? committed.get(partition) : start(stream, partition);
+        if (offset > 0 && !stream.init.getConsumerGroup().isEmpty()) {
+            // The broker stores a group's start offset before it assigns the partition.
+            committed.put(partition, offset);
+        }
+        stream.assign(partition, generation, offset);
     }
 
     void release(FakeConsumeStream stream, TopicPartition partition) {

@@ -60,6 +60,7 @@ final class FakeServer implements AutoCloseable {
             Server server = NettyServerBuilder.forAddress(address, credentials)
                     .addServices(services)
                     .intercept(calls)
+                    .intercept(new AcceptAnyVersion())
                     .directExecutor()
                     .maxInboundMessageSize(64 << 20)
                     .build()

@@ -21,8 +21,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a receiver gives up its credit, against a scripted server. */
 @Timeout(120)
@@ -31,7 +29,6 @@ class ReceiverRewindTest {
     private final FakeServer server = FakeServer.start(new Server().bindService());
     private final MqClient client =
             MqClient.forAddress("localhost", server.port()).build();
-    private volatile boolean acceptsRevoke;
     private volatile StreamObserver<ConsumeResponse> stream;
 
     private final class Server extends MessageQueueServiceGrpc.MessageQueueServiceImplBase {
@@ -39,9 +36,8 @@ class ReceiverRewindTest {
         public StreamObserver<ConsumeRequest> consume(StreamObserver<ConsumeResponse> responses) {
             stream = responses;
             respond(ConsumeResponse.newBuilder()
-                    .setReady(ConsumeReady.newBuilder()
-                            .setAcceptsRevoke(acceptsRevoke)
-                            .setHeartbeatInterval(Times.toProto(Duration.ofHours(1)))));
+                    .setReady(ConsumeReady.newBuilder().setHeartbeatInterval(Times.toProto(Duration.ofHours(1)))));
+
             return new StreamObserver<>() {
                 @Override
                 public void onNext(ConsumeRequest request) {
@@ -64,16 +60,12 @@ class ReceiverRewindTest {
         server.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void messagesThatArriveDuringTheDrainAreReleasedAfterIt(boolean accepts) throws InterruptedException {
-        acceptsRevoke = accepts;
+    @Test
+    void messagesThatArriveDuringTheDrainAreReleasedAfterIt() throws InterruptedException {
         QueueReceiver receiver = receiverWithCredit(ReceiverConfig.group("g", "t"));
 
         receiver.releasePrefetched();
-        if (accepts) {
-            assertThat(requests.take().getCredit().getRevoke()).isTrue();
-        }
+        assertThat(requests.take().getCredit().getRevoke()).isTrue();
         assertThat(requests.take().hasDrain()).isTrue();
         lease(1);
         lease(2);
@@ -82,18 +74,6 @@ class ReceiverRewindTest {
         assertThat(requests.take().getSettle().getSettlementsList())
                 .extracting(Settlement::getToken)
                 .containsExactly("2", "1");
-    }
-
-    @Test
-    void windowDoesNotGrowIfCreditCannotBeRevoked() throws InterruptedException {
-        QueueReceiver receiver =
-                receiverWithCredit(ReceiverConfig.group("g", "t").prefetch(1, 100));
-
-        for (int offset = 0; offset < 20; offset++) {
-            lease(offset);
-            assertThat(receiver.poll(Duration.ofHours(1))).isPresent();
-            assertThat(requests.take().getCredit().getMessages()).isOne();
-        }
     }
 
     /** Poison isolation would otherwise delay each of its messages by a second. */

@@ -30,7 +30,6 @@ final class ScriptedQueue extends MessageQueueServiceGrpc.MessageQueueServiceImp
     /** The kinds of all requests, in order of arrival. */
     final List<String> arrivals = new CopyOnWriteArrayList<>();
 
-    volatile boolean acceptsRanges = true;
     volatile boolean hasKeys;
     private volatile StreamObserver<ConsumeResponse> stream;
     private final BlockingQueue<List<Settlement>> requests = new LinkedBlockingQueue<>();
@@ -39,9 +38,8 @@ final class ScriptedQueue extends MessageQueueServiceGrpc.MessageQueueServiceImp
     public StreamObserver<ConsumeRequest> consume(StreamObserver<ConsumeResponse> responses) {
         stream = responses;
         respond(ConsumeResponse.newBuilder()
-                .setReady(ConsumeReady.newBuilder()
-                        .setAcceptsAckRanges(acceptsRanges)
-                        .setHeartbeatInterval(Times.toProto(Duration.ofHours(1)))));
+                .setReady(ConsumeReady.newBuilder().setHeartbeatInterval(Times.toProto(Duration.ofHours(1)))));
+
         return observer(request -> {
             arrivals.add(request.getRequestCase().name());
             if (request.hasSettle()) {
@@ -58,7 +56,7 @@ final class ScriptedQueue extends MessageQueueServiceGrpc.MessageQueueServiceImp
         return observer(request -> arrivals.add(request.getRequestCase().name()));
     }
 
-    private static <T> StreamObserver<T> observer(Consumer<T> onRequest) {
+    static <T> StreamObserver<T> observer(Consumer<T> onRequest) {
         return new StreamObserver<>() {
             @Override
             public void onNext(T request) {

@@ -38,6 +38,7 @@ final class SinkService implements AutoCloseable {
                 .build();
         return new SinkService(NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(service)
+                .intercept(new AcceptAnyVersion())
                 .directExecutor()
                 .build()
                 .start());

@@ -131,7 +131,7 @@ class TransactStreamsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UNIMPLEMENTED", "PERMISSION_DENIED"})
-    void olderServerOrProxyGetsUnaryCallsInstead(Status.Code refusal) {
+    void proxyThatRefusesTheStreamGetsUnaryCallsInstead(Status.Code refusal) {
         streamFailure = refusal.toStatus().asRuntimeException();
 
         commitUntilStreamed();

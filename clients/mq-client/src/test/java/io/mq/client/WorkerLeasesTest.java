@@ -10,7 +10,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.mq.client.internal.support.Times;
-import io.mq.proto.AlterConsumerGroupRequest;
 import io.mq.proto.ConsumeReady;
 import io.mq.proto.ConsumeRequest;
 import io.mq.proto.ConsumeResponse;
@@ -59,7 +58,6 @@ class WorkerLeasesTest {
     private final MqClient client =
             MqClient.forAddress("localhost", server.port()).build();
     private volatile boolean isAnswering = true;
-    private volatile boolean acceptsRevoke;
     private volatile int maxAttempts;
     private volatile Duration heartbeatInterval = Duration.ZERO;
     private volatile StreamObserver<ConsumeResponse> stream;
@@ -67,18 +65,10 @@ class WorkerLeasesTest {
 
     private final class Server extends MessageQueueServiceGrpc.MessageQueueServiceImplBase {
         @Override
-        public void alterConsumerGroup(
-                AlterConsumerGroupRequest request, StreamObserver<io.mq.proto.GroupSettings> response) {
-            response.onNext(io.mq.proto.GroupSettings.getDefaultInstance());
-            response.onCompleted();
-        }
-
-        @Override
         public StreamObserver<ConsumeRequest> consume(StreamObserver<ConsumeResponse> responses) {
             stream = responses;
             respond(ConsumeResponse.newBuilder()
                     .setReady(ConsumeReady.newBuilder()
-                            .setAcceptsRevoke(acceptsRevoke)
                             .setHeartbeatInterval(Times.toProto(heartbeatInterval))
                             .setMaxAttempts(maxAttempts)));
             return new StreamObserver<>() {
@@ -345,7 +335,6 @@ class WorkerLeasesTest {
 
     @Test
     void jobThatWaitsTooLongIsReleasedAndNotFetchedAgain() {
-        acceptsRevoke = true;
         work(config().prefetch(5));
         send(leased(1, 0));
         awaitStarted("0#1");
@@ -383,7 +372,6 @@ class WorkerLeasesTest {
     @Test
     @Tag("slow")
     void idleWorkerGivesItsCreditBackUntilAMessageArrives() {
-        acceptsRevoke = true;
         work(config());
         awaitRequests("credit 10", "revoke", "credit 1");
 
@@ -395,7 +383,6 @@ class WorkerLeasesTest {
     @Test
     @Tag("slow")
     void longRunOfOneKeyLeavesCreditForTheFreeThreads() {
-        acceptsRevoke = true;
         work(config().concurrency(3));
 
         send(leased(1, 0, 1, 2, 3));
@@ -407,7 +394,6 @@ class WorkerLeasesTest {
     @Test
     @Tag("slow")
     void workerKeepsItsCreditWhileASettlementIsUnanswered() {
-        acceptsRevoke = true;
         isAnswering = false;
         returns.release();
         work(config());
@@ -429,16 +415,6 @@ class WorkerLeasesTest {
         disconnect();
 
         awaitRequests("detach", "RENEW 0#1");
-    }
-
-    @Test
-    void timeLimitFailsOnAServerThatIgnoresIt() {
-        client.admin().alterGroup("g", GroupSettings.QUEUE).join();
-
-        assertThat(client.admin().alterGroup("g", GroupSettings.QUEUE.withTimeLimit(HOUR)))
-                .failsWithin(Duration.ofMinutes(1))
-                .withThrowableThat()
-                .withMessageContaining("upgrade it to 0.6.0");
     }
 
     @Test

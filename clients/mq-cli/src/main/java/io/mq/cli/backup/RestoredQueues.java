@@ -13,6 +13,8 @@ import java.util.List;
 /** Restores what {@link SavedQueues} has read, once the messages and the groups are restored. */
 final class RestoredQueues {
 
+    private static final List<String> FAILED_STATES = List.of("delayed", "parked", "dead");
+
     /** Until their dead letters are written, the reasons of a batch must fit into the million characters of a partition. */
     private static final int FAILED_MAX = 500;
 
@@ -122,7 +124,7 @@ final class RestoredQueues {
                         .with("cause", "attempts_exhausted")
                         .with("time", Instant.now()));
                 freed.add(Json.of("partition", partition).with("offset", message.number("offset")));
-                if (SavedQueues.FAILED_STATES.contains(message.text("state"))) {
+                if (FAILED_STATES.contains(message.text("state"))) {
                     failedAgain.add(message);
                 }
             } else {
@@ -150,10 +152,10 @@ final class RestoredQueues {
         finishedCount = 0;
     }
 
-    /** A dead message needs another redrive anyway. In the backup of a node of 0.6.0, only an edit shows a redrive. */
+    /** A dead message needs another redrive anyway. */
     private static boolean isRedriven(Json line) {
-        String state = line.object("message").text("state");
-        return line.has(SavedQueues.REDRIVEN) ? !state.equals("dead") : line.has("edit") && state.equals("delayed");
+        return line.has(SavedQueues.REDRIVEN)
+                && !line.object("message").text("state").equals("dead");
     }
 
     private void send(List<Json> messages, List<Json> ranges) {

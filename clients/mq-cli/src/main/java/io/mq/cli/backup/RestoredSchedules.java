@@ -2,10 +2,7 @@ package io.mq.cli.backup;
 
 import io.mq.cli.node.RestClient;
 import io.mq.cli.node.Route;
-import io.mq.cli.shell.ExitException;
 import io.mq.cli.shell.Json;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,16 +14,11 @@ final class RestoredSchedules {
 
     private static final int BATCH_CHARS_MAX = 1 << 20;
 
-    private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofMinutes(5);
-
     private final RestClient rest;
     private final String topic;
     private final List<Json> schedules = new ArrayList<>();
     private final StringBuilder batch = new StringBuilder();
     private int batchMessages;
-
-    /** The messages are in the order of their due times. */
-    private Instant lastDueAt = Instant.EPOCH;
 
     RestoredSchedules(RestClient rest, String topic) {
         this.rest = rest;
@@ -49,17 +41,11 @@ final class RestoredSchedules {
         }
         batch.append(text);
         batchMessages++;
-        lastDueAt = Instant.parse(dueAt);
     }
 
     void flush() {
         if (batchMessages > 0) {
-            Json stored = rest.postLines(Route.of("topics", topic, "messages", "batch"), batch.toString());
-            // A node of 0.6.0 or earlier ignores the due times.
-            if (lastDueAt.isAfter(Instant.now().plus(CLOCK_DIFFERENCE_MAX))
-                    && stored.objects("partitions").stream().noneMatch(part -> part.has("firstScheduleId"))) {
-                throw ExitException.failed("the node cannot restore scheduled messages; upgrade it to 0.7.0 or newer");
-            }
+            rest.postLines(Route.of("topics", topic, "messages", "batch"), batch.toString());
         }
         batch.setLength(0);
         batchMessages = 0;

@@ -34,7 +34,6 @@ import java.util.function.Consumer;
  */
 final class SavedQueues {
 
-    static final List<String> FAILED_STATES = List.of("delayed", "parked", "dead");
     static final String REDRIVEN = "redriven";
 
     /** The first listing marks the messages that have failed again. The last finds those redriven meanwhile. */
@@ -61,10 +60,8 @@ final class SavedQueues {
     void read(Json group, Consumer<Json> file, StopRequest stop) {
         String name = group.text("name");
         Route queue = Route.of("topics", topic, "groups", name);
-        // A node of 0.6.0 or earlier has no such route, and lists no redriven messages.
-        boolean hasProgress = rest.find(queue.below("progress")).isPresent();
         Set<PartitionAndOffset> seen = new HashSet<>();
-        for (String state : hasProgress ? LISTINGS : FAILED_STATES) {
+        for (String state : LISTINGS) {
             rest.forEach(queue.below("messages").with("state", state), "messages", Long.MAX_VALUE, listed -> {
                 stop.check();
                 if (seen.add(CliMessage.of(topic, listed).place())) {
@@ -77,10 +74,7 @@ final class SavedQueues {
             Route progress = queue.below("progress").with("partition", partition);
             for (Optional<String> from = Optional.of("0"); from.isPresent(); ) {
                 stop.check();
-                // Without the route, only the committed offset is known.
-                Json page = rest.find(progress.with("offset", from.get()))
-                        .orElseGet(() -> Json.of(
-                                "finished", List.of(Json.of("offset", 0).with("endOffset", place.number("offset")))));
+                Json page = rest.get(progress.with("offset", from.get()));
                 file.accept(Entry.FINISHED
                         .line()
                         .with("group", name)

@@ -45,12 +45,7 @@ final class SavedSchedules {
     }
 
     void readSchedules(Consumer<Json> file) {
-        Route list = Route.of("schedules").with("topic", name);
-        // A node of 0.5.0 or earlier has no such route.
-        if (rest.find(list.with("pageSize", 1)).isEmpty()) {
-            return;
-        }
-        for (Json listed : rest.list(list, "schedules")) {
+        for (Json listed : rest.list(Route.of("schedules").with("topic", name), "schedules")) {
             rest.find(Route.of("schedules", name, listed.text("name")))
                     .map(SavedSchedules::lineOf)
                     .ifPresent(file);

@@ -167,8 +167,7 @@ public record DeadLettersCommand(CliInvocation call) {
         Json counted =
                 call.rest().get(filter.addTo(queue.route(call).below("reasons").with("state", state)));
         call.show(counted, report -> {
-            // Older nodes report no patterns.
-            if (isExact || !counted.has("patterns")) {
+            if (isExact) {
                 report.table(counted.objects("reasons"), "count", "cause", "lastAt", "reason");
             } else {
                 report.table(counted.objects("patterns"), "count", "cause", "lastAt", "pattern", "example");

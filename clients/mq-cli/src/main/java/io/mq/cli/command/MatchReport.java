@@ -15,7 +15,7 @@ record MatchReport(CliInvocation call, String group, String topic, String state,
 
     void showDryRun(PlannedChange change, Json result) {
         call.show(result, report -> {
-            // An exact reason needs no table, and older nodes could not provide one.
+            // An exact reason needs no table.
             if (filter.hasPatternOrSearch()) {
                 report.table(patterns(filter.addTo(reasons())), "count", "cause", "pattern", "example");
             }
@@ -42,7 +42,7 @@ record MatchReport(CliInvocation call, String group, String topic, String state,
         try {
             nearest = patterns(reasons().with("near", filter.text().get()));
         } catch (ExitException e) {
-            // Older nodes and states such as delayed have no patterns. A missing hint must not fail the command.
+            // States such as delayed have no patterns. A missing hint must not fail the command.
             return;
         }
         if (nearest.isEmpty()) {

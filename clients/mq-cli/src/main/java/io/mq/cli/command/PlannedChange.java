@@ -81,8 +81,7 @@ final class PlannedChange {
             if (call.asks()) {
                 showEffects(plan);
             }
-            // A node of 0.6.0 or earlier lists no effects, which does not mean that there are none.
-            if (plan.has("effects") && plan.objects("effects").isEmpty()) {
+            if (plan.objects("effects").isEmpty()) {
                 call.confirmTarget(action);
             } else {
                 call.confirm(action);

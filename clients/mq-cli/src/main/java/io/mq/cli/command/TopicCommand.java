@@ -192,10 +192,10 @@ public record TopicCommand(CliInvocation call) {
                 .formatted(absent.text("group"), Units.count(absent.number("messages"), "message"));
     }
 
-    /** Returns each effective value with its source. An older node reports only the topic's own values. */
+    /** Returns each effective value with its source. */
     private Json settingsOf(Json topic) {
         Json sources = topic.object("configSources");
-        Json settings = sources.names().isEmpty() ? topic.object("config") : Json.empty();
+        Json settings = Json.empty();
         for (String name : sources.names()) {
             if (name.equals("kafkaConfig") && !topic.object("config").has(name)) {
                 continue;

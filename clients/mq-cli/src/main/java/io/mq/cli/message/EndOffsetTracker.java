@@ -224,7 +224,7 @@ public final class EndOffsetTracker {
         Json page = rest.get(Route.of("topics", topicName(), "partitions", range.partition, "messages")
                 .with("offset", describe(range).number("endOffset"))
                 .with("max", 1));
-        // Retention deletes a key's old message wherever the new one is. Nodes before 0.6.0 report no limit.
+        // Retention deletes a key's old message wherever the new one is.
         return page.number(range.hasSkippedDeleted || !page.has("compactionLimit") ? "endOffset" : "compactionLimit");
     }
 

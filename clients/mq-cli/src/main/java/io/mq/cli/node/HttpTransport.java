@@ -13,6 +13,7 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -36,8 +37,16 @@ import org.apache.hc.core5.http.protocol.HttpCoreContext;
  */
 final class HttpTransport {
 
-    static final String USER_AGENT =
-            "mq-cli/" + Objects.toString(HttpTransport.class.getPackage().getImplementationVersion(), "unpackaged");
+    private static final String VERSION =
+            Objects.toString(HttpTransport.class.getPackage().getImplementationVersion(), "unpackaged");
+
+    static final String USER_AGENT = "mq-cli/" + VERSION;
+
+    /** The node that serves a request refuses a newer client, or confirms this header. 0.6.0 and older do neither. */
+    private static final String VERSION_HEADER = "mq-client-version";
+
+    /** The routes of {@code mq status} and {@code mq cluster}, which must also work during a rolling upgrade. */
+    private static final Pattern FOR_ANY_VERSION = Pattern.compile("/(overview|cluster)([/?].*)?");
 
     private static final int CONNECT_MILLIS_MAX = 5000;
 
@@ -77,6 +86,13 @@ final class HttpTransport {
             connection.bind(connect(socket));
             ClassicHttpResponse response =
                     new HttpRequestExecutor().execute(request, connection, HttpCoreContext.create());
+            if (response.getCode() < HttpStatus.SC_REDIRECTION
+                    && request.containsHeader(VERSION_HEADER)
+                    && !response.containsHeader(VERSION_HEADER)) {
+                throw ExitException.failed(
+                        "this command needs mq %s or newer, but %s runs 0.6.0 or older%s; upgrade all nodes first, or use the command line of their version. If they are upgraded, check that --server is an mq node, and that no proxy drops the header %s"
+                                .formatted(VERSION, server, outcomeWarning.replace(", but", ", and"), VERSION_HEADER));
+            }
             return new Response(
                     response.getCode(),
                     response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
@@ -104,6 +120,9 @@ final class HttpTransport {
         request.addHeader("Host", target.server().getRawAuthority());
         headers.forEach(request::addHeader);
         request.addHeader("User-Agent", USER_AGENT);
+        if (!FOR_ANY_VERSION.matcher(route.text()).matches()) {
+            request.addHeader(VERSION_HEADER, VERSION);
+        }
         target.credentials().ifPresent(who -> request.addHeader("Authorization", who.authorization()));
         if (!method.equals("GET")) {
             byte[] bytes = body.getBytes(UTF_8);

@@ -39,16 +39,7 @@ public record Logins(Shell shell, Function<Target, RestClient> nodes) {
     }
 
     private Json offer(Target node) {
-        Json offer;
-        try {
-            offer = nodes.apply(node).find(Route.of("access", "sign-in")).orElse(Json.empty());
-        } catch (RefusedException e) {
-            // A node before 0.7.0 demands credentials for a request that it does not know.
-            if (!e.isUnauthenticated()) {
-                throw e;
-            }
-            offer = Json.empty();
-        }
+        Json offer = nodes.apply(node).get(Route.of("access", "sign-in"));
         if (!offer.has("provider")) {
             throw ExitException.failed(
                     "%s has no single sign-on provider; 'mq context add NAME --user USER' saves a password instead"

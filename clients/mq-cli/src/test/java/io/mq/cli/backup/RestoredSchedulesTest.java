@@ -1,7 +1,6 @@
 package io.mq.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.cli.WithRecordingNode;
 import io.mq.cli.node.RestClient;
@@ -22,15 +21,6 @@ class RestoredSchedulesTest extends WithRecordingNode {
         schedules.add(entry);
         schedules.flush();
         schedules.startSchedules();
-    }
-
-    @Test
-    void restoreFailsIfTheNodeIgnoresDueTimes() {
-        responder = request -> "{\"partitions\": [{\"firstOffset\": 0}]}";
-
-        restore(Entry.SCHEDULED.line().with("dueAt", "2001-01-01T00:00:00Z"));
-        assertThatThrownBy(() -> restore(Entry.SCHEDULED.line().with("dueAt", "2999-01-01T00:00:00Z")))
-                .hasMessageContaining("upgrade it");
     }
 
     @Test

@@ -51,6 +51,7 @@ class OvertakenCommandsIT extends WithNode {
                 HttpURLConnection request = (HttpURLConnection)
                         URI.create(url + exchange.getRequestURI()).toURL().openConnection();
                 int status = request.getResponseCode();
+                exchange.getResponseHeaders().set("mq-client-version", "accepted");
                 exchange.sendResponseHeaders(status, 0);
                 try (var body = status == 200 ? request.getInputStream() : request.getErrorStream()) {
                     body.transferTo(exchange.getResponseBody());

@@ -93,6 +93,10 @@ public record ServerOptions(
         return SharedClassArchive.addTo(options);
     }
 
+    boolean isOtherBuild() {
+        return !jar.equals(Path.of(System.getProperty(JAR_PROPERTY, "")).toAbsolutePath());
+    }
+
     /** Uses the production JVM options, for measurements. */
     public ServerOptions asShipped() {
         return new ServerOptions(jar, directory, settings, arguments, shipped(), launcher);

@@ -47,6 +47,9 @@ public final class ServerProcess implements Closeable {
 
     /** Launches a server without waiting for it. */
     public static ServerProcess launch(ServerOptions options) throws IOException {
+        if (options.isOtherBuild()) {
+            OlderServers.allow();
+        }
         Files.createDirectories(options.directory());
         Path errors = options.directory().resolve("server.err");
         Process process = new ProcessBuilder(options.command())

@@ -31,7 +31,7 @@ public final class LeaderWatch {
     private static final int MISSED_HEARTBEATS_MAX = 3;
 
     /**
-     * The status codes that mean that the server does not support or permit {@code WatchLeader}, so the call is not
+     * The status codes that mean that the server or a proxy does not permit {@code WatchLeader}, so the call is not
      * retried. The client works without knowing the leaders, because the server forwards calls to them.
      */
     private static final Set<Code> NON_RETRYABLE_CODES =

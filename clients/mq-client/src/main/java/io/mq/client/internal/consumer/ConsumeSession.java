@@ -307,14 +307,6 @@ public final class ConsumeSession
             return;
         }
         committer.lost(partition);
-        if (config.group().isPresent() && !config.start().equals(StartFrom.earliest())) {
-            // Commit the start offset right away, because version 0.2.0 of the server does not store it. Otherwise a
-            // consumer that starts at "latest" would jump to the end of the partition again after a reconnect, and miss
-            // messages.
-            assignments.find(partition).ifPresent(fresh -> {
-                CompletableFuture<Long> unused = committer.commit(fresh, assigned.getOffset());
-            });
-        }
     }
 
     private void revoked(Revoked revoked) {

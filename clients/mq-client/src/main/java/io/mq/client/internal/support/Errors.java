@@ -34,6 +34,9 @@ public final class Errors {
 
     /** Converts the status of a finished call. The reason, metadata and retry delay come from the trailers. */
     public static MqException of(Status status, Metadata trailers) {
+        if (status.getCode() == Status.Code.FAILED_PRECONDITION && status.getCause() instanceof MqException own) {
+            return own;
+        }
         String reason = MqException.NONE;
         Map<String, String> metadata = Map.of();
         Optional<Duration> retryAfter = Optional.empty();
@@ -143,14 +146,15 @@ public final class Errors {
         return new MqException(code, reason, message, retryable, unknown, Optional.empty(), Map.of(), null);
     }
 
-    /** Creates the error for a server that lacks a feature of 0.6.0. */
-    public static MqException serverTooOld(String symptom) {
+    /** Creates the error for a response from a node that predates the version check, and so has run the call. */
+    public static MqException serverTooOld(String libraryVersion) {
         return clientError(
                 Code.FAILED_PRECONDITION,
                 Reasons.UPGRADE_UNFINISHED,
-                "this server " + symptom + "; upgrade it to 0.6.0",
+                "this client needs mq %s or newer, but the node runs 0.6.0 or older, unless a proxy drops the header mq-client-version; upgrade all nodes first, or use a client of their version"
+                        .formatted(libraryVersion),
                 false,
-                false);
+                true);
     }
 
     public static MqException closed(String what) {

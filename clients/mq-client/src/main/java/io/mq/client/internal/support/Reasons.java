@@ -32,7 +32,7 @@ public final class Reasons {
     /** The server is short of memory, or too many calls are waiting. */
     public static final String BROKER_BUSY = "BROKER_BUSY";
 
-    /** The request needs a higher feature level. */
+    /** The request needs a higher feature level, or the node is older than this library. */
     public static final String UPGRADE_UNFINISHED = "UPGRADE_UNFINISHED";
 
     /** A setting's limit is reached, or a memory share is full. */

@@ -125,7 +125,7 @@ final class TransactStreams {
     /** Repeats a request as a unary call if the failure concerns the stream, and not the request. */
     private <Q, A> CompletableFuture<A> recover(MethodDescriptor<Q, A> method, Q request, MqException failure) {
         Code code = failure.code();
-        // An older server lacks the method, and a proxy may forbid it.
+        // A proxy may not know the method, or forbid it.
         boolean isUnsupported =
                 failure.reason().isEmpty() && (code == Code.UNIMPLEMENTED || code == Code.PERMISSION_DENIED);
         pausedUntilNanos = System.nanoTime() + (isUnsupported ? UNSUPPORTED_PAUSE : FAILURE_PAUSE).toNanos();

@@ -151,10 +151,6 @@ final class PrefetchBuffer {
         return Credit.newBuilder().setMessages(moreMessages).setBytes(moreBytes).build();
     }
 
-    synchronized void setMayGrow(boolean mayGrow) {
-        window.setMayGrow(mayGrow);
-    }
-
     synchronized void setMaxAttempts(int maxAttempts) {
         window.setMaxAttempts(maxAttempts);
     }

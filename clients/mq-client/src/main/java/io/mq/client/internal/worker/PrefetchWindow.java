@@ -28,7 +28,6 @@ final class PrefetchWindow {
 
     private boolean isRampingUp = true;
     private int pollsUntilPrefetch;
-    private boolean mayGrow = true;
     private boolean isOff;
 
     PrefetchWindow(int min, int max) {
@@ -41,11 +40,6 @@ final class PrefetchWindow {
         pollsUntilPrefetch = 2;
     }
 
-    /** A window must stay small if its credit cannot be revoked, because a rewind may have to use all of it. */
-    void setMayGrow(boolean mayGrow) {
-        this.mayGrow = mayGrow;
-    }
-
     /** With one attempt, a crash dead-letters every prefetched message, so only a fixed window stays open. */
     void setMaxAttempts(int maxAttempts) {
         isOff = maxAttempts == 1 && min < max;
@@ -56,7 +50,7 @@ final class PrefetchWindow {
             return 0;
         }
         long average = Math.max(polled, polledInLastPeriod) / WINDOWS_PER_PERIOD;
-        long wanted = mayGrow ? Math.max(average, polledInRampUp) : min;
+        long wanted = Math.max(average, polledInRampUp);
         return (int) Math.max(min, Math.min(max, wanted));
     }
 

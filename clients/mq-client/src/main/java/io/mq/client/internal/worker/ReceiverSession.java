@@ -54,7 +54,6 @@ public final class ReceiverSession extends WorkerSession {
     /** Like {@link #redelivery}, but leaves the delay to the group's backoff unless the application has set one. */
     private final Settlement afterRollback;
 
-    private final boolean hasSelector;
     private final Runnable creditSender = this::sendDeferredCredit;
 
     /** The futures of the {@link #close} calls that are waiting for the server. */
@@ -67,7 +66,6 @@ public final class ReceiverSession extends WorkerSession {
 
     private boolean isRewinding;
     private boolean isDraining;
-    private boolean serverAcceptsRevoke;
 
     /** Whether messages arrive one by one with credit to spare, so that more credit causes no lease. */
     private boolean isTrickling;
@@ -98,7 +96,6 @@ public final class ReceiverSession extends WorkerSession {
             flushAcks();
             advance();
         });
-        this.hasSelector = !config.selector().isEmpty();
         this.redelivery = SettleException.nack(
                         config.redeliveryDelay().orElse(Duration.ZERO), "rolled back or not acknowledged")
                 .settlement();
@@ -228,7 +225,7 @@ public final class ReceiverSession extends WorkerSession {
     private void rewind(Runnable then) {
         buffer.suspend();
         onLoop(() -> {
-            if (serverAcceptsRevoke && stream.isOpen() && buffer.hasCredit()) {
+            if (stream.isOpen() && buffer.hasCredit()) {
                 // Otherwise the drain would last for as long as new messages arrive and credit is left.
                 stream.currentCall().send(Credit.newBuilder().setRevoke(true).build());
             }
@@ -348,15 +345,9 @@ public final class ReceiverSession extends WorkerSession {
         });
     }
 
-    /** A server before 0.4 would ignore the selector. It refuses a drain, so the receiver fails before any delivery. */
     @Override
     void onOpened(ConsumeReady ready) {
-        serverAcceptsRevoke = ready.getAcceptsRevoke();
-        buffer.setMayGrow(serverAcceptsRevoke);
         buffer.setMaxAttempts(ready.getMaxAttempts());
-        if (hasSelector) {
-            startDrain(stream.currentCall(), 0);
-        }
     }
 
     @Override

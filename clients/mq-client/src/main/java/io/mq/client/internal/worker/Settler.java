@@ -128,8 +128,6 @@ final class Settler {
     /** The number of settlements and renewals in {@link #inFlight}. */
     private int unanswered;
 
-    private boolean usesAckRanges;
-
     /**
      * Creates a settler.
      *
@@ -139,11 +137,6 @@ final class Settler {
         this.connection = connection;
         this.owner = owner;
         this.onRetry = onRetry;
-    }
-
-    /** Must be called for each new stream, because the nodes of a cluster may run different versions. */
-    void setServerAcceptsAckRanges(boolean accepts) {
-        usesAckRanges = accepts;
     }
 
     /** Makes {@link #isCatchingUp} true until the server has answered all that is queued now. */
@@ -210,9 +203,7 @@ final class Settler {
         Settlements.Builder settlements = Settlements.newBuilder();
         for (int first = 0; first < leases.size(); ) {
             int last = first;
-            while (usesAckRanges
-                    && last + 1 < leases.size()
-                    && leases.get(last + 1).extendsAckOf(leases.get(last))) {
+            while (last + 1 < leases.size() && leases.get(last + 1).extendsAckOf(leases.get(last))) {
                 last++;
             }
             Lease lease = leases.get(first);

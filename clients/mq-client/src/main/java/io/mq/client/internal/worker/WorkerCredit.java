@@ -21,7 +21,6 @@ final class WorkerCredit {
     private long unused;
     private long waitingForKeys;
     private boolean hasBytes;
-    private boolean serverAcceptsRevoke;
     private boolean isRevoking;
     private boolean hasSingleAttempt;
     private boolean wasActive;
@@ -33,7 +32,6 @@ final class WorkerCredit {
     }
 
     void onOpened(ConsumeReady ready) {
-        serverAcceptsRevoke = ready.getAcceptsRevoke();
         hasSingleAttempt = ready.getMaxAttempts() == 1;
         wasActive = true;
         onDrained();
@@ -82,7 +80,7 @@ final class WorkerCredit {
 
     /** Returns whether the credit exceeds the window. The caller must then revoke it and drain the stream. */
     boolean tryRevoke(long held) {
-        if (isRevoking || !serverAcceptsRevoke || unused <= 0 || held + unused <= window()) {
+        if (isRevoking || unused <= 0 || held + unused <= window()) {
             return false;
         }
         isRevoking = true;

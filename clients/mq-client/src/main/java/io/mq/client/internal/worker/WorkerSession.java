@@ -222,7 +222,6 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
         lastReady = ready;
         pauses = connection.loop().pauses();
         openedNanos = System.nanoTime();
-        leases.settler().setServerAcceptsAckRanges(ready.getAcceptsAckRanges());
         init.setConsumerId(ready.getConsumerId());
         heartbeatMonitor.start(ready);
         renewInherited();

@@ -7,6 +7,7 @@ import sys
 import threading
 import time
 from typing import TypedDict
+from unittest.mock import patch
 
 from mq_client import Client, Job, MqError, Tls, Worker
 
@@ -71,6 +72,8 @@ def publish_burst(client: Client, topic: str, first: int) -> None:
 
 def main() -> None:
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s %(message)s")
+    # An upgrade run starts on the previous release, which the library would refuse.
+    patch("mq_client._connection._check_version", lambda headers: None).start()
     settings: Settings = json.load(sys.stdin)
     topic = settings["topic"]
     with connect(settings) as producing, connect(settings) as working:
