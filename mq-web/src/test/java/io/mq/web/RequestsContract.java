@@ -423,6 +423,19 @@ public abstract class RequestsContract {
                 .isEqualTo("grüße");
     }
 
+    @Test
+    void versionOfAClientIsConfirmedUnlessItIsNewer() throws IOException {
+        for (Row row : List.of(post(MESSAGES, "{\"payload\":\"SGk=\"}", 201), get(TOPIC, 200), get(STORED, 200))) {
+            RawHttp.Answer older = send(row.with(JSON, "mq-client-version: 0.6.0"));
+            RawHttp.Answer newer = send(row.with(JSON, "mq-client-version: 100.0.0"));
+
+            assertThat(older.status()).isEqualTo(row.status());
+            assertThat(older.headers()).containsEntry("mq-client-version", "accepted");
+            assertThat(newer.status()).isEqualTo(409);
+            assertThat(newer.body()).contains("UPGRADE_UNFINISHED", "needs mq 100.0 or newer");
+        }
+    }
+
     @TestFactory
     Stream<DynamicTest> acceptsStandardUrlSafeAndUnpaddedBase64() {
         return tests(

@@ -1,6 +1,7 @@
 package io.mq.web.grizzly;
 
 import io.mq.batch.Record;
+import io.mq.core.broker.Version;
 import io.mq.core.broker.publish.PublishRequest;
 import io.mq.core.message.Due;
 import io.mq.core.message.topic.DeduplicationId;
@@ -41,8 +42,8 @@ record PlainPublish(String topic, boolean isJson, Optional<String> key, List<Str
             MediaType.APPLICATION_OCTET_STREAM, MediaType.TEXT_PLAIN, MediaType.APPLICATION_FORM_URLENCODED);
 
     /** The headers that only the container and {@link FrontFilter} handle. The first three come from browsers. */
-    private static final List<String> SPECIAL_HEADERS =
-            List.of("Origin", "Sec-Fetch-Site", "X-Requested-With", "Content-Encoding", "Expect");
+    private static final List<String> SPECIAL_HEADERS = List.of(
+            "Origin", "Sec-Fetch-Site", "X-Requested-With", "Content-Encoding", "Expect", Version.CLIENT_HEADER);
 
     private static Set<String> withCharsets(String... types) {
         return Stream.of(types)
