@@ -45,7 +45,11 @@ class QueueAdminTest extends WithRealBroker {
                 .withBackoffMax(Duration.ofMinutes(1))
                 .withAfterLastAttempt(GroupSettings.AfterLastAttempt.PARK_KEY)
                 .withBrakePercent(50)
-                .withPrefetch(7);
+                .withPrefetch(7)
+                .withRateLimit(100)
+                .withConcurrencyLimit(5)
+                .withDisconnectGrace(Duration.ofSeconds(20))
+                .withTimeLimit(HOUR);
         assertThat(admin.alterGroup(GROUP, all).join()).isEqualTo(all);
 
         admin.alterGroup(GROUP, GroupSettings.NONE.withMaxAttempts(4)).join();

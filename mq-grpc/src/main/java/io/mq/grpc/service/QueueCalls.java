@@ -80,9 +80,7 @@ public final class QueueCalls {
                                         request.getConsumerGroup(),
                                         GroupMessages.change(request.getSettings()),
                                         request.getTopicsList())
-                                .thenApplyAsync(
-                                        stored -> GroupMessages.altered(request.getSettings(), stored),
-                                        responses.loop()),
+                                .thenApplyAsync(GroupMessages::toProto, responses.loop()),
                         response -> response));
         methods.replace(
                 MessageQueueServiceGrpc.getPauseConsumerGroupMethod(),

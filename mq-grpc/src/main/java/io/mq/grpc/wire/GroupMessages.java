@@ -102,26 +102,10 @@ public final class GroupMessages {
     }
 
     public static io.mq.proto.GroupSettings toProto(GroupSettings settings) {
-        return toProto(settings, GroupSetting.KIND.level());
-    }
-
-    /** Reports requested lease settings even at their defaults, because clients detect an older server by their absence. */
-    public static io.mq.proto.GroupSettings altered(io.mq.proto.GroupSettings requested, GroupSettings stored) {
-        return requested.hasTimeLimit() || requested.hasDisconnectGrace()
-                ? toProto(stored, GroupSetting.TIME_LIMIT.level())
-                : toProto(stored);
-    }
-
-    private static io.mq.proto.GroupSettings toProto(GroupSettings settings, int levelMin) {
-        // A program for an older release may compare the response with the settings that it has sent. The response
-        // therefore has the fields of a later release only if the group uses that release's settings, or newer ones.
-        int level = Math.max(levelMin, settings.withPause(Optional.empty()).level());
         io.mq.proto.GroupSettings.Builder proto = io.mq.proto.GroupSettings.newBuilder();
         for (GroupSetting<?> setting : GroupSetting.all()) {
-            if (setting.level() <= level) {
-                FieldDescriptor field = fieldOf(setting);
-                proto.setField(field, toField(field, settings.get(setting)));
-            }
+            FieldDescriptor field = fieldOf(setting);
+            proto.setField(field, toField(field, settings.get(setting)));
         }
         return proto.build();
     }

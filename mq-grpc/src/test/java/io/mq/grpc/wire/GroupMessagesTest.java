@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.mq.core.command.CommandSamples;
 import io.mq.core.message.group.GroupChange;
-import io.mq.core.message.group.GroupPause;
 import io.mq.core.message.group.GroupSetting;
 import io.mq.core.message.group.GroupSettings;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class GroupMessagesTest {
@@ -37,13 +35,8 @@ class GroupMessagesTest {
     }
 
     @Test
-    void responseHasBothLimitsOrNeither() {
-        GroupSettings paused = GroupSettings.DEFAULTS.withPause(Optional.of(GroupPause.starting(0, Optional.empty())));
-
-        assertThat(GroupMessages.toProto(paused).getAllFields()).hasSize(9);
-        assertThat(GroupMessages.toProto(paused.with(GroupSetting.RATE_LIMIT, 1.0))
-                        .getAllFields())
-                .hasSize(11);
+    void responseHasEverySetting() {
+        assertThat(GroupMessages.toProto(GroupSettings.DEFAULTS).getAllFields()).hasSameSizeAs(GroupSetting.all());
     }
 
     @Test
