@@ -10,7 +10,7 @@ info:
     exponent, and `null` counts as omitted. Errors are returned as problem+json.
 
     Keywords such as `utf8` ignore case, and booleans may be strings. Base64 may use the standard or URL-safe alphabet, with or
-    without padding. JSON may be UTF-8, UTF-16 or a charset named in `Content-Type`. Responses omit members without a value.
+    without padding. JSON is UTF-8, unless `Content-Type` names another charset. Responses omit members without a value.
     With `Accept: text/plain`, operations under `/api/v1/cluster` and `/api/v1/access` return a table.
 servers:
   - url: /

@@ -3,6 +3,7 @@ package io.mq.ejb.s3;
 import io.mq.core.config.ConfigText;
 import io.mq.core.objectstore.ObjectStoreException;
 import io.mq.core.objectstore.S3Config.Keys;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -22,6 +23,8 @@ final class CredentialsFile {
         String text;
         try (InputStream in = Files.newInputStream(file)) {
             text = ConfigText.decode(in.readNBytes(BYTES_MAX));
+        } catch (CharConversionException e) {
+            throw invalid(file, "cannot be read: " + e.getMessage());
         } catch (IOException e) {
             throw invalid(
                     file,

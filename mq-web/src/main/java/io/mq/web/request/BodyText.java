@@ -11,83 +11,58 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
-/** Decodes the bytes of a JSON body. */
+/** Decodes a JSON body in the charset of its Content-Type, or else as UTF-8. */
 final class BodyText {
 
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-    private static final char REPLACEMENT = '\uFFFD';
     private static final int PIECE_CHARS = 256;
 
     private BodyText() {}
 
     /** @throws BrokerException if the bytes are invalid in their charset; they are never replaced silently */
     static String decode(byte[] body, MediaType type) {
-        Charset charset = charset(body, type);
-        String text = new String(body, charset);
-        // The constructor replaces invalid bytes with this character, but the client may also have sent it.
-        if (text.indexOf(REPLACEMENT) >= 0) {
-            requireValid(body, charset);
-        }
-        return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+        String text = new String(body, checkedCharset(body, type));
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     /** Like {@link #decode}, but never holds the whole text, and keeps a byte order mark. */
     static Reader reader(byte[] body, MediaType type) {
-        Charset charset = charset(body, type);
-        // Check first, so that a wrong charset is reported instead of the syntax errors that it causes.
-        requireValid(body, charset);
-        return new InputStreamReader(new ByteArrayInputStream(body), charset);
+        return new InputStreamReader(new ByteArrayInputStream(body), checkedCharset(body, type));
     }
 
-    private static void requireValid(byte[] body, Charset charset) {
+    /** Checks before the parser runs, so that a wrong charset is reported instead of the syntax errors that it causes. */
+    private static Charset checkedCharset(byte[] body, MediaType type) {
+        Charset charset = charset(type.getParameters().get(MediaType.CHARSET_PARAMETER));
+        CharsetDecoder decoder = charset.newDecoder();
         ByteBuffer bytes = ByteBuffer.wrap(body);
-        if (scan(bytes, charset, piece -> {})) {
-            return;
+        CharBuffer piece = CharBuffer.allocate(PIECE_CHARS);
+        CoderResult result = decoder.decode(bytes, piece, true);
+        // JSON in UTF-16 can be valid UTF-8, but then has a zero among its first two characters.
+        if (piece.position() > 1 && (piece.get(0) == 0 || piece.get(1) == 0)) {
+            throw invalid(body, charset, 0);
         }
-        LongAdder lineEnds = new LongAdder();
-        scan(
-                bytes.rewind(),
-                charset,
-                piece -> lineEnds.add(piece.chars().filter(c -> c == '\n').count()));
-        throw Field.invalid(
+        while (result.isOverflow()) {
+            result = decoder.decode(bytes, piece.clear(), true);
+        }
+        if (result.isError()) {
+            throw invalid(body, charset, bytes.position());
+        }
+        return charset;
+    }
+
+    private static BrokerException invalid(byte[] body, Charset charset, int position) {
+        long line =
+                1 + IntStream.range(0, position).filter(at -> body[at] == '\n').count();
+        return Field.invalid(
                 "body",
                 "is not valid %s at byte %d, in line %d; send UTF-8, or name its charset in Content-Type"
-                        .formatted(charset, bytes.position(), lineEnds.sum() + 1));
+                        .formatted(charset, position, line));
     }
 
-    /** Decodes piece by piece. Stops at the first invalid byte, and then returns false. */
-    private static boolean scan(ByteBuffer bytes, Charset charset, Consumer<CharBuffer> action) {
-        CharsetDecoder decoder = charset.newDecoder();
-        CharBuffer piece = CharBuffer.allocate(PIECE_CHARS);
-        CoderResult result;
-        do {
-            result = decoder.decode(bytes, piece.clear(), true);
-            action.accept(piece.flip());
-        } while (result.isOverflow());
-        return !result.isError();
-    }
-
-    /**
-     * Detects the charset from the body's first two bytes, and falls back to the Content-Type. JSON starts with an
-     * ASCII character, so a zero in these bytes indicates UTF-16 even without a byte order mark.
-     */
-    private static Charset charset(byte[] body, MediaType type) {
-        int first = body.length < 2 ? -1 : (((body[0] & 0xFF) << 8) | (body[1] & 0xFF));
-        if (first == 0xFEFF || (first >= 0 && body[0] == 0)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        if (first == 0xFFFE || (first >= 0 && body[1] == 0)) {
-            return StandardCharsets.UTF_16LE;
-        }
-        String name = type.getParameters().get(MediaType.CHARSET_PARAMETER);
-        if (name == null || first == 0xEFBB) {
-            return StandardCharsets.UTF_8;
-        }
+    private static Charset charset(String name) {
         try {
-            return Charset.forName(name);
+            return name == null ? StandardCharsets.UTF_8 : Charset.forName(name);
         } catch (IllegalArgumentException e) {
             throw Field.invalid(
                     "Content-Type", "has the charset %s, which is not known; send UTF-8".formatted(Field.quoted(name)));

@@ -87,7 +87,7 @@ class BatchRequestsTest extends RequestsThroughFollower {
                                 "POST",
                                 "/api/v1" + topic + "/messages/batch?encoding=utf8",
                                 text.getBytes(charset),
-                                "Content-Type: application/x-www-form-urlencoded");
+                                "Content-Type: application/x-www-form-urlencoded; charset=" + charset);
                 assertThat(answer.status()).as(answer.body()).isEqualTo(201);
             }
         }

@@ -14,7 +14,6 @@ import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +33,7 @@ public final class SharedServer implements BeforeAllCallback, AfterAllCallback {
     static final int MESSAGE_BYTES_MAX = 100_000;
 
     /**
-     * A configuration file that is deliberately hard to parse, as users' files can be. It has UTF-16, CRLF, quotes, a
+     * A configuration file that is deliberately hard to parse, as users' files can be. It has a BOM, CRLF, quotes, a
      * variable, and a name that needs escaping in a URL. {@link RestartIT} checks that the node uses the configured
      * directory.
      */
@@ -84,7 +83,7 @@ public final class SharedServer implements BeforeAllCallback, AfterAllCallback {
     }
 
     private static void configure(Path directory) throws IOException {
-        Files.writeString(directory.resolve("mq.properties"), CONFIGURATION, StandardCharsets.UTF_16LE);
+        Files.writeString(directory.resolve("mq.properties"), CONFIGURATION);
         httpPort = Ports.free();
         options = ServerOptions.in(directory)
                 .withArguments(

@@ -2,6 +2,7 @@ package io.mq.core.config;
 
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.AccessDeniedException;
@@ -69,7 +70,7 @@ public final class ConfigFile {
             throw unreadable(path, "there is no such file", advice, e);
         } catch (AccessDeniedException e) {
             throw unreadable(path, "permission denied", advice, e);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | CharConversionException e) {
             throw unreadable(path, e.getMessage(), advice, e);
         } catch (IOException e) {
             throw unreadable(path, Files.isDirectory(path) ? "it is a directory" : e.toString(), advice, e);

@@ -1,9 +1,9 @@
 package io.mq.core.tls;
 
-import io.mq.core.config.ConfigText;
 import io.mq.core.tls.PrivateKeys.UnusableKeyException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyStore;
@@ -40,21 +40,26 @@ record CertificateFile(
      */
     static CertificateFile open(SettingFile file, Optional<SettingFile> password, String passwordKey) {
         byte[] bytes = file.bytes();
-        String text = ConfigText.decode(bytes);
+        String text = pemText(bytes);
         if (PemBlock.isIn(text)) {
             return ofPem(file, text, password);
         }
         if (password.isEmpty()) {
             throw file.bad(
                     "is not a PEM file, and a PKCS12 file needs a password",
-                    "use a PEM file, or specify the password file with " + passwordKey);
+                    "use a PEM file in ASCII or UTF-8, or specify the password file with " + passwordKey);
         }
         return ofPkcs12(file, bytes, password.get());
     }
 
     /** Opens a file for which no setting names a password. */
     static CertificateFile openPem(SettingFile file) {
-        return ofPem(file, ConfigText.decode(file.bytes()), Optional.empty());
+        return ofPem(file, pemText(file.bytes()), Optional.empty());
+    }
+
+    /** PEM blocks are ASCII, and the bytes around them do not matter. */
+    private static String pemText(byte[] bytes) {
+        return new String(bytes, StandardCharsets.US_ASCII);
     }
 
     private static CertificateFile ofPem(SettingFile file, String text, Optional<SettingFile> password) {
@@ -98,7 +103,10 @@ record CertificateFile(
                             "cannot be opened with the password in " + passwordFile,
                             "specify a file with the correct password",
                             e)
-                    : file.bad("is neither a PEM nor a PKCS12 file", "specify a certificate or key file", e);
+                    : file.bad(
+                            "is neither a PEM nor a PKCS12 file",
+                            "specify a certificate or key file; PEM must be ASCII or UTF-8",
+                            e);
         } catch (GeneralSecurityException e) {
             throw file.bad("cannot be used (%s)".formatted(e.getMessage()), "recreate it with keytool", e);
         }
@@ -129,7 +137,7 @@ record CertificateFile(
         if (trusted.isEmpty()) {
             throw file.bad(
                     "contains no trusted certificate",
-                    "use a PEM file with the CA certificate, or import that certificate with keytool -importcert");
+                    "use a PEM file in ASCII or UTF-8 with the CA certificate, or import that certificate with keytool -importcert");
         }
         return new Authorities(trusted);
     }

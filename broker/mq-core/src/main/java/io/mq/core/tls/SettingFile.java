@@ -5,6 +5,7 @@ import io.mq.core.config.Configuration;
 import io.mq.core.config.Setting;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -45,7 +46,11 @@ record SettingFile(Setting<Optional<Path>> setting, Path path) {
 
     /** Reads the file as a password, removing the trailing line breaks that editors and {@code echo} add. */
     char[] password() {
-        return ConfigText.decode(bytes()).replaceFirst("[\\r\\n]+\\z", "").toCharArray();
+        try {
+            return ConfigText.decode(bytes()).replaceFirst("[\\r\\n]+\\z", "").toCharArray();
+        } catch (CharConversionException e) {
+            throw bad("is not UTF-8 text", "convert it, for example with iconv", e);
+        }
     }
 
     StartupException bad(String complaint, String remedy) {

@@ -65,21 +65,20 @@ class ProcessSourceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void readsFileWithOrWithoutByteOrderMark(String charset) {
-        String text = "mq.node-id = n1\r\nmq.data-dir = /srv/müller\r\n";
-        for (String mark : List.of("\uFEFF", "")) {
-            Configuration configuration = readFile((mark + text).getBytes(Charset.forName(charset)));
-            assertThat(configuration.get(NodeSettings.NODE_ID)).isEqualTo("n1");
-            assertThat(configuration.get(NodeSettings.DATA_DIR)).isEqualTo(Path.of("/srv/müller"));
-        }
+    @ValueSource(strings = {"\uFEFF", ""})
+    void readsFileWithOrWithoutByteOrderMark(String mark) {
+        Configuration configuration = readFile(mark + "mq.node-id = n1\r\nmq.data-dir = /srv/müller\r\n");
+
+        assertThat(configuration.get(NodeSettings.NODE_ID)).isEqualTo("n1");
+        assertThat(configuration.get(NodeSettings.DATA_DIR)).isEqualTo(Path.of("/srv/müller"));
     }
 
-    @Test
-    void readsLatin1File() {
-        Configuration configuration =
-                readFile("# größer\nmq.data-dir=/srv/müller\n".getBytes(StandardCharsets.ISO_8859_1));
-        assertThat(configuration.get(NodeSettings.DATA_DIR)).isEqualTo(Path.of("/srv/müller"));
+    @ParameterizedTest
+    @CsvSource({"UTF-16, mueller", "UTF-16LE, mueller", "UTF-16BE, mueller", "ISO-8859-1, müller"})
+    void refusesOtherEncodings(String charset, String name) {
+        byte[] content = ("mq.data-dir=/srv/" + name).getBytes(Charset.forName(charset));
+
+        assertThat(refusal(() -> readFile(content))).contains("not UTF-8", "iconv");
     }
 
     @ParameterizedTest

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests loading the certificate files for TLS with clients. Common PEM formats must be accepted. The error for an
@@ -121,13 +120,14 @@ class ClientFilesTest {
         assertThat(chainSubjects(read(CERTIFICATE, "mixed.pem"))).containsExactly("CN=server", "CN=between", "CN=root");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void acceptsPemWithByteOrderMarkCrlfAndExtraText(String charset) throws Exception {
+    @Test
+    void acceptsPemWithByteOrderMarkCrlfAndExtraTextUnlessItIsUtf16() throws Exception {
         String text = "\uFEFFBag Attributes\n    friendlyName: server\nCertificate:\n"
                 + Files.readString(openSsl.file("chain.pem")) + "\n\n" + Files.readString(openSsl.file("server.key"));
-        Files.writeString(openSsl.file("windows.pem"), text.replace("\n", "\r\n"), Charset.forName(charset));
+        Files.writeString(openSsl.file("windows.pem"), text.replace("\n", "\r\n"));
+        Files.writeString(openSsl.file("wide.pem"), text, Charset.forName("UTF-16LE"));
 
+        assertThatThrownBy(() -> read(CERTIFICATE, "wide.pem")).hasMessageContaining("ASCII or UTF-8");
         assertThat(chainSubjects(read(CERTIFICATE, "windows.pem")))
                 .containsExactly("CN=server", "CN=between", "CN=root");
     }

@@ -31,7 +31,6 @@ public final class BrokerClassLoader extends ClassLoader {
 
     private static final String LIBRARIES = "/META-INF/mq-embedded/";
     private static final String NODE_PACKAGE = "io.mq.embedded.internal.node.";
-    private static final int COPY_BYTES = 256 << 10;
 
     private static BrokerClassLoader instance;
 
@@ -51,10 +50,9 @@ public final class BrokerClassLoader extends ClassLoader {
     private static synchronized BrokerClassLoader instance() throws IOException {
         if (instance == null) {
             List<JarFile> jars = new ArrayList<>();
-            byte[] buffer = new byte[COPY_BYTES];
             try (InputStream index = bundled(LIBRARIES + "classpath")) {
                 for (String name : new String(index.readAllBytes(), StandardCharsets.UTF_8).split(":")) {
-                    jars.add(unpack(name, buffer));
+                    jars.add(unpack(name));
                 }
             }
             instance = new BrokerClassLoader(jars);
@@ -71,13 +69,11 @@ public final class BrokerClassLoader extends ClassLoader {
     }
 
     /** The JDK opens only jars that are files. The copy is deleted once it is open, so even a killed JVM leaves none. */
-    private static JarFile unpack(String name, byte[] buffer) throws IOException {
+    private static JarFile unpack(String name) throws IOException {
         Path copy = createTemporaryFile();
         try (InputStream in = bundled(LIBRARIES + name);
                 OutputStream out = Files.newOutputStream(copy)) {
-            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                out.write(buffer, 0, count);
-            }
+            in.transferTo(out);
         } catch (IOException e) {
             Files.delete(copy);
             throw e;
