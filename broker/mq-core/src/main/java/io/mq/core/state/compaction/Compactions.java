@@ -13,18 +13,16 @@ import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
-import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.Rows;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.StoredRow;
-import io.mq.core.state.table.TableChanges;
 import io.mq.core.state.topic.Catalog;
 import io.mq.core.storage.LogState;
 import java.io.IOException;
-import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The {@link CompactionState} of each partition that has ever been compacted. Modified only by the state machine thread;
@@ -46,8 +44,7 @@ public final class Compactions implements StatePart {
     private final Catalog catalog;
     private final Logs logs;
     private final LogGaps gaps;
-    private final Map<PartitionId, CompactionState> byPartition = new ConcurrentHashMap<>();
-    private final TableChanges<PartitionId, CompactionState> changes = new TableChanges<>();
+    private final Rows<PartitionId, CompactionState> byPartition = new Rows<>(TABLE);
 
     public Compactions(Catalog catalog, Logs logs, LogGaps gaps) {
         this.catalog = catalog;
@@ -57,11 +54,16 @@ public final class Compactions implements StatePart {
 
     /** Returns empty if no replica can have removed a record of the partition by compaction. */
     public Optional<CompactionState> find(PartitionId partition) {
-        return Optional.ofNullable(byPartition.get(partition));
+        return byPartition.find(partition);
     }
 
     public Map<PartitionId, CompactionState> all() {
-        return Collections.unmodifiableMap(byPartition);
+        return byPartition.asMap();
+    }
+
+    @Override
+    public List<Rows<?, ?>> tables() {
+        return List.of(byPartition);
     }
 
     @Override
@@ -84,7 +86,7 @@ public final class Compactions implements StatePart {
         if (limit > log.activeBase()) {
             logs.startSegment(partition);
         }
-        put(partition, state.withLimit(limit));
+        byPartition.put(partition, state.withLimit(limit));
         return limit;
     }
 
@@ -92,13 +94,13 @@ public final class Compactions implements StatePart {
         TopicConfig config = catalog.require(command.partition().topicId()).config();
         Optional<CompactionState> advanced =
                 find(command.partition()).map(state -> state.afterReport(command.cleanPoint(), command.now(), config));
-        advanced.ifPresent(state -> put(command.partition(), state));
+        advanced.ifPresent(state -> byPartition.put(command.partition(), state));
         return advanced.orElse(CompactionState.NONE).horizon();
     }
 
     /** Returns whether the partition's readers expect offsets without a record. */
     public boolean isOrWasCompacted(PartitionId partition) {
-        return byPartition.containsKey(partition)
+        return find(partition).isPresent()
                 || catalog.find(partition.topicId())
                         .filter(topic -> topic.config().isCompacted())
                         .isPresent();
@@ -113,48 +115,28 @@ public final class Compactions implements StatePart {
         gap.ifPresent(accepted -> {
             gaps.accept(accepted);
             // The row keeps queue groups away, which need a record at every offset.
-            put(partition, find(partition).orElse(CompactionState.NONE));
+            byPartition.put(partition, find(partition).orElse(CompactionState.NONE));
         });
         return gap.isPresent();
     }
 
-    private void put(PartitionId partition, CompactionState state) {
-        byPartition.put(partition, state);
-        changes.put(partition, state);
-    }
-
     @Override
     public void removeTopic(Topic topic) {
-        for (int i = 0; i < topic.partitions(); i++) {
-            if (byPartition.remove(topic.partition(i)) != null) {
-                changes.remove(topic.partition(i));
-            }
-        }
+        topic.logs().forEach(byPartition::remove);
     }
 
     @Override
     public void load(StateImage image) {
+        byPartition.load(image);
         image.rows(TABLE).forEach((partition, state) -> {
             // After 'mq recover', a log may be missing or shorter. New records must not inherit the lost ones' offsets
             // together with the permission to remove them.
             LogState log = image.rows(Logs.LOGS).get(partition);
             if (log == null) {
-                changes.remove(partition);
+                byPartition.remove(partition);
             } else if (log.end() < state.limit()) {
-                put(partition, state.withLimit(log.end()));
-            } else {
-                byPartition.put(partition, state);
+                byPartition.put(partition, state.withLimit(log.end()));
             }
         });
-    }
-
-    @Override
-    public void takeChanges(StateDelta.Builder delta) {
-        delta.add(TABLE, changes.take());
-    }
-
-    @Override
-    public void clear() {
-        byPartition.clear();
     }
 }

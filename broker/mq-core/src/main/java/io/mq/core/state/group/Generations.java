@@ -5,13 +5,10 @@ import static io.mq.core.state.table.ColumnType.TEXT;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.state.table.StateDelta;
-import io.mq.core.state.table.StateImage;
+import io.mq.core.state.table.Rows;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.StoredRow;
-import io.mq.core.state.table.TableChanges;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The assignment generation for each consumer group and partition. The generation increases whenever the partition is
@@ -22,10 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Generations {
 
-    /**
-     * The checkpoint table of generations. It has no rows for assignments by older versions of mq, which kept
-     * generations only in memory.
-     */
     public static final StateTable<GroupOffset.Key, Long> LATEST = StateTable.<GroupOffset.Key, Long>named(
                     "group_generation")
             .key("group_name", TEXT, GroupOffset.Key::group)
@@ -33,8 +26,7 @@ public final class Generations {
             .value("generation", LONG, generation -> generation)
             .readAs(row -> new GroupOffset.Key(row.nextText(), row.nextPartition()), StoredRow::nextLong);
 
-    private final Map<GroupOffset.Key, Long> latest = new ConcurrentHashMap<>();
-    private final TableChanges<GroupOffset.Key, Long> changes = new TableChanges<>();
+    private final Rows<GroupOffset.Key, Long> latest = new Rows<>(LATEST);
 
     Generations() {}
 
@@ -47,7 +39,6 @@ public final class Generations {
     long next(GroupOffset.Key key, long after) {
         long next = Math.max(after, latest(key)) + 1;
         latest.put(key, next);
-        changes.put(key, next);
         return next;
     }
 
@@ -56,7 +47,7 @@ public final class Generations {
      * there is no generation yet.
      */
     void end(GroupOffset.Key key) {
-        if (latest.containsKey(key)) {
+        if (latest.find(key).isPresent()) {
             next(key, 0);
         }
     }
@@ -78,20 +69,10 @@ public final class Generations {
     }
 
     void forget(GroupOffset.Key key) {
-        if (latest.remove(key) != null) {
-            changes.remove(key);
-        }
+        latest.remove(key);
     }
 
-    void load(StateImage image) {
-        latest.putAll(image.rows(LATEST));
-    }
-
-    void takeChanges(StateDelta.Builder delta) {
-        delta.add(LATEST, changes.take());
-    }
-
-    void clear() {
-        latest.clear();
+    Rows<?, ?> rows() {
+        return latest;
     }
 }

@@ -384,13 +384,13 @@ public final class GroupOffsets implements StatePart {
     @Override
     public void load(StateImage image) {
         image.rows(OFFSETS).values().forEach(this::put);
-        generations.load(image);
+        generations.rows().load(image);
     }
 
     @Override
     public void takeChanges(StateDelta.Builder delta) {
         delta.add(OFFSETS, changes.take());
-        generations.takeChanges(delta);
+        generations.rows().takeChanges(delta);
     }
 
     @Override
@@ -398,6 +398,6 @@ public final class GroupOffsets implements StatePart {
         byGroup.clear();
         heapBytesByTopic.clear();
         readers.clear();
-        generations.clear();
+        generations.rows().clear();
     }
 }

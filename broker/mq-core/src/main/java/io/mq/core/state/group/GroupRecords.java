@@ -13,6 +13,7 @@ import io.mq.core.message.group.GroupSettings;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
+import io.mq.core.state.table.Rows;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
@@ -46,8 +47,7 @@ public final class GroupRecords implements StatePart {
             .packedValue("settings", SettingRows::packGroup)
             .readAs(StoredRow::nextText, row -> SettingRows.unpackGroup(row.nextPacked()));
 
-    private final Map<String, GroupRecord> byName = new ConcurrentHashMap<>();
-    private final TableChanges<String, GroupRecord> changes = new TableChanges<>();
+    private final Rows<String, GroupRecord> byName = new Rows<>(GROUPS);
     private final Map<String, Configured> configured = new ConcurrentHashMap<>();
     private final TableChanges<String, GroupSettings> changedSettings = new TableChanges<>();
 
@@ -60,7 +60,7 @@ public final class GroupRecords implements StatePart {
     public GroupRecords() {}
 
     public Optional<GroupRecord> find(String name) {
-        return Optional.ofNullable(byName.get(name));
+        return byName.find(name);
     }
 
     /** Returns a group's settings, or empty if the group was never configured. */
@@ -79,11 +79,11 @@ public final class GroupRecords implements StatePart {
     }
 
     public Stream<GroupRecord> all() {
-        return byName.values().stream();
+        return byName.asMap().values().stream();
     }
 
     public boolean contains(GroupRecord group) {
-        return group.equals(byName.get(group.name()));
+        return find(group.name()).filter(group::equals).isPresent();
     }
 
     @Override
@@ -116,30 +116,26 @@ public final class GroupRecords implements StatePart {
     }
 
     private boolean put(GroupRecord group) {
-        changes.put(group.name(), group);
-        return byName.put(group.name(), group) == null;
+        return byName.put(group.name(), group);
     }
 
     boolean delete(String name) {
         if (configured.remove(name) != null) {
             changedSettings.remove(name);
         }
-        boolean wasThere = byName.remove(name) != null;
-        if (wasThere) {
-            changes.remove(name);
-        }
-        return wasThere;
+        return byName.remove(name);
     }
 
     @Override
     public void load(StateImage image) {
-        byName.putAll(image.rows(GROUPS));
+        byName.load(image);
         image.rows(SETTINGS).forEach((name, settings) -> configured.put(name, new Configured(settings)));
     }
 
     @Override
     public void takeChanges(StateDelta.Builder delta) {
-        delta.add(GROUPS, changes.take()).add(SETTINGS, changedSettings.take());
+        byName.takeChanges(delta);
+        delta.add(SETTINGS, changedSettings.take());
     }
 
     @Override

@@ -6,12 +6,12 @@ import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StatePart;
 import io.mq.core.state.table.ColumnType;
-import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.Rows;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.StoredRow;
-import io.mq.core.state.table.TableChanges;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,16 +32,15 @@ public final class AssignedTopics implements StatePart {
             .packedValue("topics", (topics, out) -> out.addAll(new TreeSet<>(topics), out::add))
             .readAs(StoredRow::nextText, row -> unpack(row.nextPacked()));
 
-    private final Map<String, Set<String>> byGroup = new ConcurrentHashMap<>();
+    private final Rows<String, Set<String>> byGroup = new Rows<>(TABLE);
     private final Map<String, Set<String>> byTopic = new ConcurrentHashMap<>();
-    private final TableChanges<String, Set<String>> changes = new TableChanges<>();
 
     private static Set<String> unpack(Unpacker in) {
         return Set.copyOf(in.nextList(in::nextText));
     }
 
     public Stream<String> groups() {
-        return byGroup.keySet().stream();
+        return byGroup.asMap().keySet().stream();
     }
 
     public Stream<String> groupsOf(String topic) {
@@ -50,6 +49,11 @@ public final class AssignedTopics implements StatePart {
 
     public Set<String> topicsOf(String group) {
         return byGroup.getOrDefault(group, Set.of());
+    }
+
+    @Override
+    public List<Rows<?, ?>> tables() {
+        return List.of(byGroup);
     }
 
     @Override
@@ -70,11 +74,10 @@ public final class AssignedTopics implements StatePart {
                         topic, (name, groups) -> groups.remove(group) && groups.isEmpty() ? null : groups);
             }
         }
-        if (!topics.isEmpty()) {
+        if (topics.isEmpty()) {
+            byGroup.remove(group);
+        } else {
             byGroup.put(group, Set.copyOf(topics));
-            changes.put(group, topicsOf(group));
-        } else if (byGroup.remove(group) != null) {
-            changes.remove(group);
         }
         return true;
     }
@@ -85,13 +88,8 @@ public final class AssignedTopics implements StatePart {
 
     @Override
     public void load(StateImage image) {
-        byGroup.putAll(image.rows(TABLE));
-        byGroup.forEach((group, topics) -> topics.forEach(topic -> index(group, topic)));
-    }
-
-    @Override
-    public void takeChanges(StateDelta.Builder delta) {
-        delta.add(TABLE, changes.take());
+        byGroup.load(image);
+        image.rows(TABLE).forEach((group, topics) -> topics.forEach(topic -> index(group, topic)));
     }
 
     @Override

@@ -12,11 +12,10 @@ import io.mq.core.message.topic.Topic;
 import io.mq.core.state.part.CommandHandlers;
 import io.mq.core.state.part.StateMachineOnly;
 import io.mq.core.state.part.StatePart;
-import io.mq.core.state.table.StateDelta;
+import io.mq.core.state.table.Rows;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.table.StoredRow;
-import io.mq.core.state.table.TableChanges;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +41,7 @@ public final class Transactors implements StatePart {
                     row -> new TransactorState(
                             row.nextLong(), TransactionStatus.valueOf(row.nextText()), row.nextLong(), row.nextLong()));
 
-    private final Map<Long, TransactorState> byId = new ConcurrentHashMap<>();
-    private final TableChanges<Long, TransactorState> changes = new TableChanges<>();
+    private final Rows<Long, TransactorState> byId = new Rows<>(LAST);
     private final Totals<Long> countByOwnerHash = new Totals<>();
 
     /** For reports only. It is not saved, so it lacks the owners that have been idle since the node started. */
@@ -52,7 +50,7 @@ public final class Transactors implements StatePart {
     public Transactors() {}
 
     public Optional<TransactorState> find(long transactor) {
-        return Optional.ofNullable(byId.get(transactor));
+        return byId.find(transactor);
     }
 
     /** Returns the status of a sequence number, or empty if the transactor has not reached that number here. */
@@ -63,7 +61,7 @@ public final class Transactors implements StatePart {
     }
 
     public int size() {
-        return byId.size();
+        return byId.asMap().size();
     }
 
     public long countOf(String owner) {
@@ -87,13 +85,18 @@ public final class Transactors implements StatePart {
 
     /** Returns the transactors that an {@link ExpireTransactorsCommand} with this cutoff would remove. */
     public List<Long> idleSince(long millis) {
-        return byId.keySet().stream().filter(id -> isIdle(id, millis)).toList();
+        return byId.asMap().keySet().stream().filter(id -> isIdle(id, millis)).toList();
     }
 
     /** A transactor stays while its last transaction is prepared, or an abort would report that one as rolled back. */
     private boolean isIdle(long transactor, long sinceMillis) {
-        TransactorState last = byId.get(transactor);
+        TransactorState last = byId.getOrDefault(transactor, null);
         return last != null && last.lastUsedMillis() < sinceMillis && last.status() != TransactionStatus.PREPARED;
+    }
+
+    @Override
+    public List<Rows<?, ?>> tables() {
+        return List.of(byId);
     }
 
     @Override
@@ -116,49 +119,38 @@ public final class Transactors implements StatePart {
     /** Records a transaction's new status, unless its transactor has moved on to a higher number. */
     @StateMachineOnly
     public void update(TransactionHeader header, TransactionStatus status, long now) {
-        TransactorState last = byId.get(header.transactor());
+        TransactorState last = byId.getOrDefault(header.transactor(), null);
         if (header.isSequenced() && (last == null || last.sequence() <= header.sequence())) {
             put(header.transactor(), header.owner(), header.sequence(), status, now);
         }
     }
 
     private void put(long transactor, String owner, long sequence, TransactionStatus status, long now) {
-        TransactorState known = byId.get(transactor);
+        TransactorState known = byId.getOrDefault(transactor, null);
         TransactorState last =
                 new TransactorState(sequence, status, now, known == null ? hashOf(owner) : known.ownerHash());
-        index(transactor, last);
-        if (known == null) {
-            ownerNames.put(last.ownerHash(), owner);
-        }
-        changes.put(transactor, last);
-    }
-
-    private void index(long transactor, TransactorState last) {
-        if (byId.put(transactor, last) == null) {
+        if (byId.put(transactor, last)) {
             countByOwnerHash.add(last.ownerHash(), 1);
+            ownerNames.put(last.ownerHash(), owner);
         }
     }
 
     private int expire(ExpireTransactorsCommand command) {
-        int before = byId.size();
+        int before = size();
         for (long transactor : command.transactors()) {
             if (isIdle(transactor, command.idleSince())) {
-                countByOwnerHash.add(byId.remove(transactor).ownerHash(), -1);
-                changes.remove(transactor);
+                countByOwnerHash.add(find(transactor).orElseThrow().ownerHash(), -1);
+                byId.remove(transactor);
             }
         }
         ownerNames.keySet().retainAll(countByOwnerHash.asMap().keySet());
-        return before - byId.size();
+        return before - size();
     }
 
     @Override
     public void load(StateImage image) {
-        image.rows(LAST).forEach(this::index);
-    }
-
-    @Override
-    public void takeChanges(StateDelta.Builder delta) {
-        delta.add(LAST, changes.take());
+        byId.load(image);
+        image.rows(LAST).values().forEach(last -> countByOwnerHash.add(last.ownerHash(), 1));
     }
 
     @Override
