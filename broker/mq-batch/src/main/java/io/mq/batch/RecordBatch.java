@@ -238,11 +238,6 @@ public final class RecordBatch {
         return bounds().millis(appendTimeMillis());
     }
 
-    /** Returns whether create times were declared. Valid only before {@link #stampAppendTime}. */
-    public boolean declaresCreateTimes() {
-        return !bounds().isAppendTime();
-    }
-
     /**
      * Returns an upper bound of the records' priorities. Needs only the header. A batch that mq 0.4.0 or older stored
      * reports the default, whatever its records have.

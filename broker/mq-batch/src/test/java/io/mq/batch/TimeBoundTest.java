@@ -73,7 +73,6 @@ class TimeBoundTest {
             batches.add(batch);
         }
         for (RecordBatch batch : batches) {
-            assertThat(batch.declaresCreateTimes()).isTrue();
             batch.stampAppendTime(NOW);
             assertThat(batch.latestTimeMillis()).isEqualTo(expected);
             assertThat(batch.declaresNoTtl()).isTrue();

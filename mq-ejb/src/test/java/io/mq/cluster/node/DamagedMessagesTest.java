@@ -143,7 +143,6 @@ class DamagedMessagesTest {
     @Tag("slow")
     void cleanedSegmentIsRebuiltFromAReplicaWithAnotherVersion() throws IOException {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2")) {
-            cluster.set("mq.upgrade-delay", "0s");
             cluster.set("mq.encryption.master-key", "5a".repeat(32));
             cluster.set("mq.retention.interval", "100ms");
             cluster.set("mq.checkpoint.interval", "200ms");
@@ -216,7 +215,6 @@ class DamagedMessagesTest {
         Path store = directory.resolve("store");
         try (LocalCluster cluster = LocalCluster.of("n1", "n2")) {
             cluster.set("mq.store.url", store.toString());
-            cluster.set("mq.upgrade-delay", "0s");
             cluster.set("mq.storage.segment-bytes", "64KiB");
             cluster.start("n1", directory.resolve("n1"));
             // Only this node lacks disk space, and so evicts its copies.

@@ -31,7 +31,6 @@ class OutdatedTierTest {
         try (LocalCluster cluster = LocalCluster.of("n1", "n2", "n3")) {
             cluster.set("mq.store.url", directory.resolve("store").toString());
             cluster.set("mq.store.cleanup-interval", "1s");
-            cluster.set("mq.upgrade-delay", "0s");
             cluster.set("mq.storage.segment-bytes", "64KiB");
             NODES.forEach(node -> cluster.start(node, directory.resolve(node)));
             NODES.forEach(node -> await().atMost(SOON).until(cluster.node(node).clusterNode()::isMember));

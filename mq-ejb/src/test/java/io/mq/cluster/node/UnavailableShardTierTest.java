@@ -42,7 +42,6 @@ class UnavailableShardTierTest {
     @Test
     void restartedNodeUploadsForTheShardThatWorks() {
         cluster.set("mq.store.url", directory.resolve("store").toString());
-        cluster.set("mq.upgrade-delay", "0s");
         cluster.set("mq.storage.segment-bytes", "64KiB");
         NODES.forEach(node -> cluster.start(node, directory.resolve(node)));
         await().atMost(SOON).untilAsserted(() -> {

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mq.core.access.AccessEntry;
 import io.mq.core.access.User;
 import io.mq.core.broker.topic.Topics;
-import io.mq.core.command.FeatureLevels;
-import io.mq.core.command.access.PutAccessEntryCommand;
 import io.mq.core.command.access.PutAccessEntryCommand.Expected;
 import io.mq.core.error.BrokerException;
 import io.mq.core.message.topic.Topic;
@@ -66,18 +64,6 @@ class StorableCommandsTest {
         assertThatThrownBy(() -> put(user("bob", 1772)))
                 .isInstanceOf(BrokerException.class)
                 .hasMessageContainingAll("roles", "at most 65535");
-    }
-
-    @Test
-    void largeAccessEntryRequiresNewerFeatureLevel() {
-        assertThat(new PutAccessEntryCommand(user("ada", 850), Expected.ANYTHING)
-                        .type()
-                        .level())
-                .isLessThan(FeatureLevels.RELEASE_0_4);
-        assertThat(new PutAccessEntryCommand(user("ada", 900), Expected.ANYTHING)
-                        .type()
-                        .level())
-                .isEqualTo(FeatureLevels.RELEASE_0_4);
     }
 
     @Test

@@ -96,7 +96,7 @@ class AppliedChecksumTest {
         StateFixture replica = StateFixture.create();
         InMemoryCheckpointStore store = new InMemoryCheckpointStore();
 
-        applyEntry(replica, new RaiseLevelCommand(FeatureLevels.PAYLOADS), 1);
+        applyEntry(replica, new RaiseLevelCommand(FeatureLevels.RELEASE_0_4 - 1), 1);
         replica.checkpoint(store);
 
         assertThat(replica.state().checksum().samples()).isEmpty();
