@@ -25,6 +25,7 @@ import io.mq.testkit.process.Ports;
 import io.mq.testkit.process.SecuredDirectory;
 import io.mq.testkit.process.ServerOptions;
 import io.mq.testkit.process.ServerProcess;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,6 +128,46 @@ class ClientLibrariesIT {
             ReleaseCompatibility.assertKept(
                     ReleaseCompatibility.NEWEST, Map.of(file, Promises.read(installed.resolve(file))));
         }
+    }
+
+    @Test
+    void releasedPythonAndNodeLibrariesKeepWorking() throws IOException {
+        // Node finds grpc-js in the parent directory.
+        run("mkdir", "-p", "released/node_modules/mq-client");
+        run(Library.PYTHON, "-m", "zipfile", "-e", recorded("python-library.whl"), "released");
+        run(
+                "tar",
+                "-xzf",
+                recorded("node-library.tgz"),
+                "--strip-components=1",
+                "-C",
+                "released/node_modules/mq-client");
+        run("cp", "driver.py", "driver.mjs", "released");
+        use(installed.resolve("released"), node, "released");
+
+        eachLibrary(trial -> {
+            Driver client = trial.queue(Map.of("timeLimit", 60_000), "a", "b");
+            client.run("consume", trial.name, trial.name + "-log", "b", true);
+            Driver worker = trial.worker(Map.of());
+            trial.awaitSettled();
+
+            assertThat(client.events("consumed")).containsExactly("a", "b");
+            assertThat(worker.awaitEvents("finished", 2)).containsExactlyInAnyOrder("a", "b");
+        });
+    }
+
+    @Test
+    void releasedJavaLibraryKeepsWorking() throws IOException {
+        String library = recorded("java-library.jar");
+        Login login = node.login();
+        List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+        command.addAll(ServerOptions.QUICK_COMPILER);
+        command.addAll(List.of("-cp", library + File.pathSeparator + System.getProperty("java.class.path")));
+        command.addAll(List.of(JavaRoundTrip.class.getName(), server.grpcAddress()));
+        command.addAll(List.of(
+                login.authorities().orElseThrow().toString(), login.user().orElseThrow(), login.password()));
+
+        assertThat(run(command.toArray(String[]::new))).contains(library, "status DONE", "consumed result of job");
     }
 
     @Test
@@ -534,10 +575,20 @@ class ClientLibrariesIT {
         });
     }
 
+    private static String recorded(String file) {
+        return Path.of("released", ReleaseCompatibility.NEWEST, file)
+                .toAbsolutePath()
+                .toString();
+    }
+
     private void use(Deployment deployment, String scenario) {
+        use(installed, deployment, scenario);
+    }
+
+    private void use(Path libraries, Deployment deployment, String scenario) {
         trials.clear();
         for (Library library : Library.values()) {
-            trials.add(new Trial(scenario, library, installed, deployment));
+            trials.add(new Trial(scenario, library, libraries, deployment));
         }
     }
 
@@ -566,12 +617,13 @@ class ClientLibrariesIT {
         return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     }
 
-    private static void run(String... command) throws IOException {
+    private static String run(String... command) throws IOException {
         Process process = new ProcessBuilder(command)
                 .directory(installed.toFile())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertThat(process.onExit().join().exitValue()).as("%s", output).isZero();
+        return output;
     }
 }
