@@ -9,7 +9,7 @@ export type Handler<Data = unknown> = (job: Job<Data>) => unknown;
 
 /** Where a message is stored. One that is not due yet has a `scheduleId`, and the offset -1. */
 export interface Published {
-  /** Names the message in `status` and `cancel`. A server before 0.6.0 may leave it empty. */
+  /** Names the message in `status` and `cancel`. */
   id: string;
   partition: number;
   offset: number;

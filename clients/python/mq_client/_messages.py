@@ -23,7 +23,7 @@ class Published(_Stored):
 
     # Not a field of the tuple, which programs may unpack.
     id: str = ""
-    """Names the message in `status` and `cancel`. A server before 0.6.0 may leave it empty."""
+    """Names the message in `status` and `cancel`."""
 
     def _with_id(self, id: str) -> "Published":
         self.id = id

@@ -229,7 +229,6 @@ final class ForwardedCall extends ServerCall.Listener<InputStream> {
         }
     }
 
-    /** A leader before 0.6.0 refuses the request, which also ends the stream and keeps its leases. */
     private void detach() {
         if (!isDetached) {
             isDetached = true;

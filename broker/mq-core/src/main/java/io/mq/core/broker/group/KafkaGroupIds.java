@@ -66,7 +66,7 @@ public final class KafkaGroupIds {
     }
 
     /**
-     * Checks that an id may use the group of its name. The name itself always may, because older releases listed it.
+     * Checks that an id may use the group of its name. The name itself always may, because a group is listed under it until its id is stored.
      *
      * @throws BrokerException {@link Reason#INVALID_NAME} if the id is too long, or the group has another id
      */
