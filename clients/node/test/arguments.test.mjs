@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import test from 'node:test';
 import { runInNewContext } from 'node:vm';
-import { Connection } from '../dist/connection.js';
 import { Client } from '../dist/index.js';
 import { Outgoing } from '../dist/outgoing.js';
 

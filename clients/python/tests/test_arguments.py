@@ -2,10 +2,9 @@ import pickle
 import unittest
 from datetime import date
 from typing import Any
-from unittest.mock import patch
 
 import mq_client
-from mq_client import Client, MqError, Reject, Retry, _proto as pb
+from mq_client import Client, MqError, Reject, Retry
 from mq_client._credentials import Credentials
 
 
