@@ -81,6 +81,7 @@ class ClusterOperationsTest {
         // A voter is given a shard only once it is ready.
         for (String nodeId : List.of("n1", "n2", "n3")) {
             await().atMost(SOON).until(cluster.node(nodeId).clusterNode()::isReady);
+            assertThat(cluster.node(nodeId).clusterNode().isMember()).isTrue();
         }
     }
 

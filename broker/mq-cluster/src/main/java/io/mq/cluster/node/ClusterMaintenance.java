@@ -309,12 +309,20 @@ final class ClusterMaintenance {
         marks.step(self, members, open);
         if (current.standing() != Standing.MEMBER
                 && open.size() == shards.size()
-                && open.values().stream().allMatch(status -> status.hasAdded(self.peerId()))) {
+                && open.entrySet().stream().allMatch(shard -> isAdded(shard.getKey(), shard.getValue(), others))) {
             saveIdentity(current.with(Standing.MEMBER));
         }
         connector.reconnectReturned(self, members, others);
         connector.connect(self, withReplicas(members, open));
         coordinate(members, others, open, disk);
+    }
+
+    private boolean isAdded(String shard, ShardStatus own, List<PeerStates.Sample> others) {
+        return own.hasAdded(self.peerId())
+                || (own.replicas().contains(self.peerId())
+                        && PeerStates.statusAtLeader(others, shard, 0)
+                                .filter(atLeader -> atLeader.hasAdded(self.peerId()))
+                                .isPresent());
     }
 
     /** A node stays the coordinator when its own Raft logs close, so it then relies on the other nodes' reports. */
@@ -398,11 +406,15 @@ final class ClusterMaintenance {
         return isKeepingUp;
     }
 
-    /** A shard without a leader affects all nodes alike. It leaves them ready, so that clients reach the other shards. */
+    /**
+     * A shard without a leader affects all nodes alike. It leaves them ready, so that clients reach the other shards. Only
+     * a member is ready, because a joining node cannot tell its removal from a failed addition, and would join again.
+     */
     boolean isReady() {
         List<Availability> all =
                 shards.stream().map(ReplicaMaintenance::availability).toList();
-        return problem.isEmpty()
+        return isMember()
+                && problem.isEmpty()
                 && !isRolledBack()
                 && snapshotProblem.isEmpty()
                 && all.contains(Availability.SERVING)
@@ -414,12 +426,13 @@ final class ClusterMaintenance {
         if (problem.equals(WAS_REMOVED)) {
             return List.of(problem);
         }
-        return Stream.concat(
+        List<String> problems = Stream.concat(
                         Stream.of(isRolledBack() ? RollbackRecovery.PROBLEM : "", problem, snapshotProblem),
                         shards.stream().map(ReplicaMaintenance::problem))
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .toList();
+        return problems.isEmpty() && !isMember() ? List.of("this node is joining its cluster") : problems;
     }
 
     /** Returns the problems of whole shards or the cluster, which leave this node ready. */
