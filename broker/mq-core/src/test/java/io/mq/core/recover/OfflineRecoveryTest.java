@@ -1590,6 +1590,20 @@ class OfflineRecoveryTest {
         assertThat(read("orders", 0)).containsExactly("m0-text");
     }
 
+    @Test
+    void refusedBatchIsNeitherAppendedNorReportedOnceItsCommandHasReceipts() throws IOException {
+        start();
+        restart();
+        publish("m0-text");
+        assertThatThrownBy(() -> produce(1, 0, "refused")).hasCauseInstanceOf(BrokerException.class);
+        node.broker().groups().commit("billing", "orders", 0, 0, "").join();
+        crash(Survival.NOTHING);
+        checkpoint = Optional.empty();
+
+        assertThat(recover()).doesNotContain("receipt");
+        assertThat(read("orders", 0)).containsExactly("m0-text");
+    }
+
     /** Without receipts, nothing shows where the log ended before the journal. */
     @Test
     void journalOfThePreviousLevelReportsABatchThatARetryFollows() throws IOException {

@@ -74,7 +74,7 @@ final class TransactionClients {
 
     private Work newWork() {
         List<Publishers.Draft> drafts = List.of(publishers.draft(), publishers.draft());
-        drafts.forEach(draft -> draft.messages().forEach(ModelMessage::joinTransaction));
+        drafts.forEach(draft -> draft.messages().forEach(message -> message.joinTransaction(world.scenario.shards)));
         Map<Publishers.Draft, DeduplicationId> ids = new LinkedHashMap<>();
         if (world.scenario.uses(Feature.DEDUPLICATION, 50)) {
             Publishers.Draft first = drafts.get(0);
@@ -89,7 +89,7 @@ final class TransactionClients {
     }
 
     void publish(Publishers.Draft draft) {
-        draft.messages().forEach(ModelMessage::joinTransaction);
+        draft.messages().forEach(message -> message.joinTransaction(world.scenario.shards));
         commit(new Work(List.of(draft), Map.of(), Optional.empty()));
     }
 

@@ -36,7 +36,9 @@ public final class ModelMessage {
     final Content content;
     final boolean isScheduled;
     final long delayMillis;
-    boolean isTransactional;
+    /** Whether it belongs to a transaction that may span shards, which the broker then prepares. */
+    boolean maySpanShards;
+
     boolean wasPrepared;
     Presence presence = Presence.UNKNOWN;
     long presenceStamp;
@@ -95,8 +97,8 @@ public final class ModelMessage {
         this.clockMillisMin = appendMillisMin;
     }
 
-    public void joinTransaction() {
-        isTransactional = true;
+    public void joinTransaction(int shards) {
+        maySpanShards = shards > 1;
     }
 
     public void prepared() {

@@ -290,7 +290,10 @@ public final class ModelTopic {
                 message.forgetOffset();
             }
             // A message that is still scheduled or prepared in the older state is appended again.
-            if (message.offset == ModelMessage.NO_OFFSET || message.isScheduled || message.isTransactional) {
+            if (message.offset == ModelMessage.NO_OFFSET
+                    || message.isScheduled
+                    || message.wasPrepared
+                    || message.maySpanShards) {
                 message.mayBeDuplicated = true;
                 message.forgetOffset();
             }
