@@ -89,7 +89,9 @@ export class Connection {
 
 /** The node that serves a call refuses a newer library, or confirms the header. 0.6.0 and older do neither. */
 function checkVersion(headers: Metadata, fail: (error: MqError) => void): void {
-  if (headers.get(VERSION_HEADER).length > 0) return;
+  // gRPC also reports the headers of a proxy's error page. The status that follows them decides about a retry.
+  const isGrpc = String(headers.get('content-type')[0]).startsWith('application/grpc');
+  if (!isGrpc || headers.get(VERSION_HEADER).length > 0) return;
   const error = new ConflictError(
     'UPGRADE_UNFINISHED',
     `this client needs mq ${version} or newer, but the node runs 0.6.0 or older, unless a proxy drops the header ` +
