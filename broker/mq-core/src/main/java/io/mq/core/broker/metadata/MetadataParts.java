@@ -5,6 +5,7 @@ import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Totals;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class MetadataParts {
     /** The ceiling for new clients. With {@link #FACTOR}, it lets everything fit until the share is full. */
     private static final int NEW_PERCENT = 110;
 
-    /** The ceiling for new clients of a topic for which their kind {@linkplain #kindBytesFor counts as} small. */
+    /** The ceiling for new clients of a topic whose kind is large only because of other topics. */
     private static final int SMALL_TOPIC_PERCENT = 120;
 
     /** The ceiling for established clients and small kinds, and so the most that metadata can grow to. */
@@ -50,6 +51,7 @@ final class MetadataParts {
 
     private final Totals<Owner> stored = new Totals<>();
     private final Totals<MetadataKind> usedByKind = new Totals<>();
+    private final Map<MetadataKind, OwnerSizes> sizes = new EnumMap<>(MetadataKind.class);
 
     MetadataParts(MemoryAccount account) {
         this.account = account;
@@ -70,25 +72,14 @@ final class MetadataParts {
     }
 
     private boolean fits(Owner owner, long growth, Priority priority) {
-        // The first test is an upper bound of the second, which visits all owners.
-        return fits(owner, usedByKind.of(owner.kind()), growth, priority)
-                || fits(owner, kindBytesFor(owner, growth), growth, priority);
-    }
-
-    private boolean fits(Owner owner, long kindBytes, long growth, Priority priority) {
+        // No other owner counts for more than this one will have. So one topic's flood does not count against small
+        // topics, but a flood on many topics counts against each of them.
+        long kindBytes = sizesOf(owner.kind()).sumCappedAt(used.of(owner) + growth);
         return limitsOf(owner, kindBytes, priority).stream().allMatch(limit -> growth <= limit.free());
     }
 
-    /**
-     * Returns the size of an owner's kind, in which no other owner counts for more than this one will have. So one topic's
-     * flood does not count against small topics, but a flood on many topics counts against each of them.
-     */
-    private long kindBytesFor(Owner owner, long growth) {
-        long size = used.of(owner) + growth;
-        return used.asMap().entrySet().stream()
-                .filter(each -> each.getKey().kind() == owner.kind())
-                .mapToLong(each -> Math.min(each.getValue(), size))
-                .sum();
+    private OwnerSizes sizesOf(MetadataKind kind) {
+        return sizes.computeIfAbsent(kind, first -> new OwnerSizes());
     }
 
     synchronized void complete(Owner owner, long bytes, boolean isStored) {
@@ -118,6 +109,7 @@ final class MetadataParts {
     }
 
     private void add(Owner owner, long bytes) {
+        sizesOf(owner.kind()).resize(used.of(owner), used.of(owner) + bytes);
         used.add(owner, bytes);
         usedByKind.add(owner.kind(), bytes);
         account.charge(bytes);
