@@ -415,15 +415,20 @@ public final class Consumer implements AutoCloseable {
             }
             CompletableFuture<Void> unused = session.drainCommits().thenRun(() -> settled.complete(null));
         });
+        await(settled, closed);
+        connection.loop().execute(() -> session.shutDown(closed));
+        await(session.end(), closed);
+        onClose.run();
+    }
+
+    private void await(CompletableFuture<Void> step, MqException closed) {
         try {
-            settled.get(connection.deadline().toNanos(), TimeUnit.NANOSECONDS);
+            step.get(connection.deadline().toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             closed.addSuppressed(e);
         }
-        connection.loop().execute(() -> session.shutDown(closed));
-        onClose.run();
     }
 
     private void awaitListeners() {

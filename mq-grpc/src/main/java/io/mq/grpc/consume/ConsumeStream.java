@@ -406,13 +406,17 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         cancelled();
     }
 
-    /** Ends the subscriptions and the call when the consumer half-closes. */
+    /** Ends the call once the consumer has left its group, so that it can delete the group next. */
     @Override
     public synchronized void onCompleted() {
         if (!hasEnded) {
             ended();
-            call.onCompleted();
+            var unused = Subscription.afterEarlierCalls(subscriptions.values()).thenRun(this::complete);
         }
+    }
+
+    private synchronized void complete() {
+        call.onCompleted();
     }
 
     @Override

@@ -229,7 +229,14 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
 
     @Override
     public void onCompleted() {
-        finish(call::onCompleted);
+        finish(() -> {
+            // The member must have left before the call ends, because its client may delete the group next.
+            var unused = Subscription.afterEarlierCalls(subscriptions).thenRun(this::complete);
+        });
+    }
+
+    private synchronized void complete() {
+        call.onCompleted();
     }
 
     private synchronized void finish(Runnable closeCall) {

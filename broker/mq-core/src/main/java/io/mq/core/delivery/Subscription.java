@@ -7,6 +7,7 @@ import io.mq.core.message.PartitionId;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -128,6 +130,17 @@ public final class Subscription {
     /** Ends the subscription without notifying the subscriber, which has disconnected. */
     public void cancel() {
         control(() -> end(null));
+    }
+
+    /** Returns a future that completes when the subscriptions have acted on all earlier calls, such as {@link #cancel}. */
+    public static CompletableFuture<Void> afterEarlierCalls(Collection<Subscription> subscriptions) {
+        return CompletableFuture.allOf(subscriptions.stream()
+                .map(subscription -> {
+                    CompletableFuture<Void> done = new CompletableFuture<>();
+                    subscription.control(() -> done.complete(null));
+                    return done;
+                })
+                .toArray(CompletableFuture[]::new));
     }
 
     /** Ends the subscription immediately, and notifies the subscriber unless {@code reason} is null. */

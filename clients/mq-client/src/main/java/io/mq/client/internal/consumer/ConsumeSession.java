@@ -415,9 +415,10 @@ public final class ConsumeSession
             commitsDrained.complete(null);
         }
         assignments.close(why);
+        CompletableFuture<Void> departure = ConsumeCall.departure(stream, connection.loop(), ConsumeCall.LEAVE_TIMEOUT);
         stream.close(why, true);
         if (isClosing) {
-            ended.complete(null);
+            var unused = departure.thenRun(() -> ended.complete(null));
         } else {
             ended.completeExceptionally(why);
         }

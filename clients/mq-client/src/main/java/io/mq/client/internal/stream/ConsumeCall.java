@@ -2,6 +2,7 @@ package io.mq.client.internal.stream;
 
 import io.mq.client.MqException;
 import io.mq.client.TopicPartition;
+import io.mq.client.internal.connection.ClientLoop;
 import io.mq.client.internal.connection.Connection;
 import io.mq.client.internal.stream.ConsumeMethod.Event;
 import io.mq.client.internal.support.Errors;
@@ -18,6 +19,8 @@ import io.mq.shaded.io.grpc.ClientCall;
 import io.mq.shaded.io.grpc.Metadata;
 import io.mq.shaded.io.grpc.MethodDescriptor;
 import io.mq.shaded.io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /** A single {@code Consume} or {@code Join} gRPC call. Confined to the event loop. */
 public final class ConsumeCall extends ClientCall.Listener<Event> implements ReconnectingStream.Call {
@@ -27,6 +30,9 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
      * control.
      */
     private static final int EVENTS_MAX = Integer.MAX_VALUE;
+
+    /** Short, because the server also notices a member that leaves without waiting for its response. */
+    public static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
     /** Receives the call's events on the event loop. */
     public interface Owner {
@@ -39,6 +45,7 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
 
     private final ClientCall<ConsumeRequest, Event> call;
     private final Owner owner;
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
     private boolean isCancelled;
 
     private ConsumeCall(ClientCall<ConsumeRequest, Event> call, Owner owner) {
@@ -123,6 +130,20 @@ public final class ConsumeCall extends ClientCall.Listener<Event> implements Rec
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+        end.complete(null);
         owner.ended(this, Errors.of(status, trailers));
+    }
+
+    /**
+     * Returns a future that completes when the server has ended a stream that is about to be closed. The member has then
+     * left its group, so the application can delete the group right away.
+     */
+    public static CompletableFuture<Void> departure(
+            ReconnectingStream<ConsumeCall> stream, ClientLoop loop, Duration timeout) {
+        if (!stream.isOpen()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        ConsumeCall last = stream.currentCall();
+        return last.end.thenRun(loop.after(timeout, () -> last.cancel("the server is not responding"))::cancel);
     }
 }

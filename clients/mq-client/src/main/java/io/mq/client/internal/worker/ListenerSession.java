@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The session of a {@link io.mq.client.QueueWorker}, which pushes messages to a listener.
@@ -205,10 +206,14 @@ public final class ListenerSession extends WorkerSession {
     }
 
     @Override
-    void onShutDown(MqException why) {
+    void onShutDown(MqException why, CompletableFuture<Void> departure) {
         idleCheck.cancel();
         threads.close();
-        reports.afterAll(closing ? () -> ended.complete(null) : () -> ended.completeExceptionally(why));
+        if (closing) {
+            var unused = departure.thenRun(() -> reports.afterAll(() -> ended.complete(null)));
+        } else {
+            reports.afterAll(() -> ended.completeExceptionally(why));
+        }
     }
 
     /**

@@ -79,9 +79,6 @@ public final class ReceiverSession extends WorkerSession {
     /** The drain request that the drain in flight will complete, or 0. */
     private long drain;
 
-    /** The call that was half-closed. Its end shows that the server has removed the member. */
-    private ConsumeCall lastCall;
-
     /** Limits how long a closed receiver tries to send its last settlements. Null until that is all it has left to do. */
     private ClientLoop.Timer closeTimeout;
 
@@ -482,8 +479,8 @@ public final class ReceiverSession extends WorkerSession {
 
     private void continueClosing() {
         if (!stream.isClosed() && leases.isEmpty() && !isDraining) {
-            lastCall = stream.isOpen() ? stream.currentCall() : null;
-            shutDown(Errors.closed("the receiver"));
+            // JMS deletes subscriptions and temporary queues next, which needs the member to be gone.
+            shutDown(Errors.closed("the receiver"), connection.deadline());
         }
         if (closeTimeout == null && !stream.isClosed() && leases.unsettled().isEmpty()) {
             // Otherwise the receiver would reconnect forever to a server that is gone. Its leases expire by themselves.
@@ -498,7 +495,7 @@ public final class ReceiverSession extends WorkerSession {
     }
 
     @Override
-    void onShutDown(MqException why) {
+    void onShutDown(MqException why, CompletableFuture<Void> departure) {
         flushAcks();
         connection.loop().piggyback().remove(creditSender);
         if (period != null) {
@@ -507,13 +504,8 @@ public final class ReceiverSession extends WorkerSession {
         if (closeTimeout != null) {
             closeTimeout.cancel();
         }
-        if (lastCall != null) {
-            ClientLoop.Timer timer = connection
-                    .loop()
-                    .after(connection.deadline(), () -> lastCall.cancel("the server is not responding"));
-            CompletableFuture<Void> unused = ended.thenRun(timer::cancel);
-        } else if (closing) {
-            ended.complete(null);
+        if (closing) {
+            var unused = departure.thenRun(() -> ended.complete(null));
         } else {
             stopPolls(why);
             ended.completeExceptionally(why);
@@ -522,9 +514,6 @@ public final class ReceiverSession extends WorkerSession {
 
     @Override
     public void ended(ConsumeCall from, MqException why) {
-        if (from == lastCall) {
-            ended.complete(null);
-        }
         super.ended(from, why);
         advance();
     }

@@ -125,7 +125,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     abstract void advance();
 
     /** Called once, after the stream was closed. Must lead to the completion of {@link #ended}. */
-    abstract void onShutDown(MqException why);
+    abstract void onShutDown(MqException why, CompletableFuture<Void> departure);
 
     String group() {
         return init.getConsumerGroup();
@@ -283,6 +283,10 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     }
 
     void shutDown(MqException why) {
+        shutDown(why, ConsumeCall.LEAVE_TIMEOUT);
+    }
+
+    void shutDown(MqException why, Duration leaveTimeout) {
         if (stream.isClosed()) {
             return;
         }
@@ -290,12 +294,13 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
         renewals.cancel();
         inheritedRenewal.cancel();
         timeLimits.stop();
+        CompletableFuture<Void> departure = ConsumeCall.departure(stream, connection.loop(), leaveTimeout);
         // If any lease is unsettled, cancel the call, so that the server counts a delivery attempt for its message. A
         // graceful close would requeue the message without counting one, so a message that makes every listener hang
         // would never be dead-lettered.
         stream.close(why, leases.isEmpty());
         leases.abandonAll(why);
-        onShutDown(why);
+        onShutDown(why, departure);
     }
 
     /** Returns a future that completes when the worker has stopped. Thread-safe. */
