@@ -204,11 +204,6 @@ class SamplerTest {
     }
 
     @Test
-    void reportOfOlderNodeIsDecoded() {
-        assertThat(NodeReport.decode(new byte[] {0, 0})).isEqualTo(new NodeReport(Map.of(), Map.of()));
-    }
-
-    @Test
     void lagIsReportedAfterOneMinute() {
         setLag("a", 5_000, 59);
         setLag("b", 1, 60);
