@@ -10,8 +10,8 @@ info:
     exponent, and `null` counts as omitted. Errors are returned as problem+json.
 
     Keywords such as `utf8` ignore case, and booleans may be strings. Base64 may use the standard or URL-safe alphabet, with or
-    without padding. JSON is UTF-8, unless `Content-Type` names another charset or a byte order mark declares UTF-16. Responses omit
-    members without a value. With `Accept: text/plain`, operations under `/api/v1/cluster` and `/api/v1/access` return a table.
+    without padding. JSON is UTF-8, unless `Content-Type` names another charset. Responses omit members without a value.
+    With `Accept: text/plain`, operations under `/api/v1/cluster` and `/api/v1/access` return a table.
 servers:
   - url: /
 security:

@@ -381,7 +381,7 @@ public abstract class RequestsContract {
         return tests(
                 stored,
                 stored.as(StandardCharsets.ISO_8859_1, "application/json; charset=ISO-8859-1"),
-                stored.as(StandardCharsets.UTF_16, "application/json"),
+                refused.as(StandardCharsets.UTF_16, "application/json"),
                 refused.as(StandardCharsets.UTF_16LE, "application/json"),
                 stored.as(StandardCharsets.UTF_16LE, "application/json; charset=utf-16le"),
                 stored.as(StandardCharsets.UTF_16BE, "application/json;charset=utf-16"),

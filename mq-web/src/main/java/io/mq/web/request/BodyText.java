@@ -1,6 +1,5 @@
 package io.mq.web.request;
 
-import io.mq.core.config.ConfigText;
 import io.mq.core.error.BrokerException;
 import jakarta.ws.rs.core.MediaType;
 import java.io.ByteArrayInputStream;
@@ -14,7 +13,7 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
 
-/** Decodes a JSON body in the charset of its Content-Type. Without one, it is UTF-8, unless it is marked as UTF-16. */
+/** Decodes a JSON body in the charset of its Content-Type, or else as UTF-8. */
 final class BodyText {
 
     private static final int PIECE_CHARS = 256;
@@ -23,25 +22,18 @@ final class BodyText {
 
     /** @throws BrokerException if the bytes are invalid in their charset; they are never replaced silently */
     static String decode(byte[] body, MediaType type) {
-        Charset charset = charset(body, type);
-        String text = new String(body, charset);
-        // Only a suspect text is decoded again. The constructor replaces invalid bytes, but clients may also send
-        // U+FFFD.
-        if (text.indexOf('\uFFFD') >= 0 || text.lastIndexOf(0, 1) >= 0) {
-            requireValid(body, charset);
-        }
+        String text = new String(body, checkedCharset(body, type));
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     /** Like {@link #decode}, but never holds the whole text, and keeps a byte order mark. */
     static Reader reader(byte[] body, MediaType type) {
-        Charset charset = charset(body, type);
-        requireValid(body, charset);
-        return new InputStreamReader(new ByteArrayInputStream(body), charset);
+        return new InputStreamReader(new ByteArrayInputStream(body), checkedCharset(body, type));
     }
 
     /** Checks before the parser runs, so that a wrong charset is reported instead of the syntax errors that it causes. */
-    private static void requireValid(byte[] body, Charset charset) {
+    private static Charset checkedCharset(byte[] body, MediaType type) {
+        Charset charset = charset(type.getParameters().get(MediaType.CHARSET_PARAMETER));
         CharsetDecoder decoder = charset.newDecoder();
         ByteBuffer bytes = ByteBuffer.wrap(body);
         CharBuffer piece = CharBuffer.allocate(PIECE_CHARS);
@@ -56,6 +48,7 @@ final class BodyText {
         if (result.isError()) {
             throw invalid(body, charset, bytes.position());
         }
+        return charset;
     }
 
     private static BrokerException invalid(byte[] body, Charset charset, int position) {
@@ -67,13 +60,9 @@ final class BodyText {
                         .formatted(charset, position, line));
     }
 
-    private static Charset charset(byte[] body, MediaType type) {
-        String name = type.getParameters().get(MediaType.CHARSET_PARAMETER);
-        if (name == null) {
-            return ConfigText.isMarkedAsUtf16(body) ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        }
+    private static Charset charset(String name) {
         try {
-            return Charset.forName(name);
+            return name == null ? StandardCharsets.UTF_8 : Charset.forName(name);
         } catch (IllegalArgumentException e) {
             throw Field.invalid(
                     "Content-Type", "has the charset %s, which is not known; send UTF-8".formatted(Field.quoted(name)));

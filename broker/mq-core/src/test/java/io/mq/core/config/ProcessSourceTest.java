@@ -65,17 +65,16 @@ class ProcessSourceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, false", "UTF-8, true", "UTF-16LE, true", "UTF-16BE, true"})
-    void readsUtf8OrTheEncodingOfTheByteOrderMark(String charset, boolean isMarked) {
-        String text = (isMarked ? "\uFEFF" : "") + "mq.node-id = n1\r\nmq.data-dir = /srv/müller\r\n";
-        Configuration configuration = readFile(text.getBytes(Charset.forName(charset)));
+    @ValueSource(strings = {"\uFEFF", ""})
+    void readsFileWithOrWithoutByteOrderMark(String mark) {
+        Configuration configuration = readFile(mark + "mq.node-id = n1\r\nmq.data-dir = /srv/müller\r\n");
 
         assertThat(configuration.get(NodeSettings.NODE_ID)).isEqualTo("n1");
         assertThat(configuration.get(NodeSettings.DATA_DIR)).isEqualTo(Path.of("/srv/müller"));
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-16LE, mueller", "UTF-16BE, mueller", "ISO-8859-1, müller"})
+    @CsvSource({"UTF-16, mueller", "UTF-16LE, mueller", "UTF-16BE, mueller", "ISO-8859-1, müller"})
     void refusesOtherEncodings(String charset, String name) {
         byte[] content = ("mq.data-dir=/srv/" + name).getBytes(Charset.forName(charset));
 
