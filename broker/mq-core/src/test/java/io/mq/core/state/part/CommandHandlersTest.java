@@ -24,7 +24,7 @@ class CommandHandlersTest {
     void completenessCheckReportsAMissingHandler() {
         assertThatIllegalStateException()
                 .isThrownBy(handlers::requireComplete)
-                .withMessage("no part of the state has a handler for AppendCommand");
+                .withMessage("no part of the state has a handler for BarrierCommand");
     }
 
     @Test
