@@ -17,6 +17,7 @@ import io.mq.core.memory.MemoryBudget;
 import io.mq.core.memory.Share;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.Credentials;
+import io.mq.core.task.DaemonThreads;
 import io.mq.core.tls.NodeTls;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.auth.ClientConnections;
@@ -223,11 +224,8 @@ public final class GrpcServer implements Closeable {
     }
 
     private static ScheduledExecutorService queries() {
-        ScheduledThreadPoolExecutor queries = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "mq-grpc-queries");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledThreadPoolExecutor queries =
+                new ScheduledThreadPoolExecutor(1, DaemonThreads.named("mq-grpc-queries"));
         // Remove cancelled tasks at once. Otherwise a cancelled heartbeat task would keep a disconnected consumer in
         // memory until the task was due.
         queries.setRemoveOnCancelPolicy(true);
@@ -241,8 +239,8 @@ public final class GrpcServer implements Closeable {
         config.addresses().stream().skip(1).forEach(builder::addListenAddress);
         return builder.bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())
-                .channelFactory(new ConnectionLimit(config.connectionsMax(), memory.account(Share.CONNECTIONS))
-                        .applyTo(outboundFlows.applyTo(loops.channels())))
+                .channelFactory(loops.channelsWith(
+                        new ConnectionLimit(config.connectionsMax(), memory.account(Share.CONNECTIONS)), outboundFlows))
                 .withChildOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BYTES)
                 .directExecutor()
                 .maxInboundMessageSize(config.frameBytesMax())

@@ -6,6 +6,7 @@ import io.mq.core.file.Disk;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.file.NioDisk;
 import io.mq.core.session.Audit;
+import io.mq.core.task.DaemonThreads;
 import jakarta.json.Json;
 import jakarta.json.JsonObjectBuilder;
 import java.io.Closeable;
@@ -46,11 +47,7 @@ public final class AuditFile implements Audit, Closeable {
 
     private final AuditDirectory directory;
     private final Semaphore reads = new Semaphore(READS_MAX);
-    private final ScheduledExecutorService writer = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "mq-audit");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService writer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("mq-audit"));
 
     /** Null unless the last write failed. */
     private volatile String problem;

@@ -10,6 +10,7 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.ResourceRetriever;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.task.DaemonThreads;
 import java.io.Closeable;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -51,11 +52,8 @@ final class ProviderKeys implements Closeable {
     private final URI uri;
     private final Duration reloadInterval;
     private final JWKSetSource<SecurityContext> source;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread created = new Thread(task, "mq-jwt-keys");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("mq-jwt-keys"));
 
     /**
      * The callers waiting for a reload. Guarded by {@code this}. Invariant: if non-empty, a reload is scheduled or

@@ -1,5 +1,6 @@
 package io.mq.ejb.s3;
 
+import io.mq.core.task.DaemonThreads;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,11 +28,8 @@ final class WriteTimeoutClient implements SdkHttpClient {
     private final SdkHttpClient client;
     private final Duration timeout;
     private final Set<WatchedRequest> running = ConcurrentHashMap.newKeySet();
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "mq-s3-timeout");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor timer =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("mq-s3-timeout"));
 
     WriteTimeoutClient(SdkHttpClient client, Duration timeout) {
         this.client = client;

@@ -71,7 +71,7 @@ class ScheduleFailoverTest {
                     Timing.every(Duration.ofMillis(1000L + 37L * i)),
                     MissedPolicy.ONE,
                     Records.record("tick"));
-            call(broker -> broker.schedules().declare(request, new ScheduleOwner("", "")));
+            call(broker -> broker.schedules().declare(request, new ScheduleOwner("", ""), false));
         }
         awaitOccurrenceOfEach();
     }

@@ -516,7 +516,7 @@ final class LargestCommands {
 
     private void addTransactions(AckPart acks) {
         TransactionParts largest = TransactionParts.NONE.withBatches(
-                List.of(new BatchPart(PARTITION, ShardDataFixture.batch(LARGEST_PAYLOAD))));
+                List.of(new BatchPart(PARTITION, 0, ShardDataFixture.batch(LARGEST_PAYLOAD))));
         OffsetPart offset = new OffsetPart(
                 name(),
                 PARTITION,
@@ -525,7 +525,7 @@ final class LargestCommands {
                 OptionalLong.of(Long.MAX_VALUE),
                 OptionalLong.of(Long.MAX_VALUE));
         TransactionParts mixed =
-                new TransactionParts(List.of(new BatchPart(PARTITION, batch(1))), List.of(acks), List.of(offset));
+                new TransactionParts(List.of(new BatchPart(PARTITION, 0, batch(1))), List.of(acks), List.of(offset));
         add(
                 new PrepareCommand(header("i".repeat(TransactionHeader.ID_CHARS_MAX), Long.MIN_VALUE), MILLIS, largest),
                 new PrepareCommand(header("mixed", 1), MILLIS, mixed),

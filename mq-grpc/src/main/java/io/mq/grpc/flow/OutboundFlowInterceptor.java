@@ -14,11 +14,9 @@ import io.mq.grpc.flow.ClientStreams.CallStream;
 import io.mq.grpc.wire.CallOrigin;
 import io.mq.proto.MessageQueueServiceGrpc;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ServerChannel;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -63,15 +61,6 @@ public final class OutboundFlowInterceptor extends ChannelInboundHandlerAdapter 
     /** Returns the outbound flow control of the current call. */
     public static OutboundFlow ofCurrentCall() {
         return OUTBOUND_FLOW.get();
-    }
-
-    /** Wraps a factory of listening channels, so that this handler records the connections that they accept. */
-    public ChannelFactory<ServerChannel> applyTo(ChannelFactory<? extends ServerChannel> channels) {
-        return () -> {
-            ServerChannel channel = channels.newChannel();
-            channel.pipeline().addFirst(this);
-            return channel;
-        };
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.mq.core.error.Reason;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.session.Session;
+import io.mq.core.task.DaemonThreads;
 import io.mq.core.tls.NodeDialing;
 import io.mq.grpc.auth.AuthInterceptor;
 import io.mq.grpc.transport.EventLoops;
@@ -117,12 +118,8 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
 
     /** Creates the executor for DNS lookups, which may block for a long time. Its thread exits when idle. */
     private static ThreadPoolExecutor lookups() {
-        ThreadPoolExecutor lookups =
-                new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "mq-grpc-lookup");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        ThreadPoolExecutor lookups = new ThreadPoolExecutor(
+                1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("mq-grpc-lookup"));
         lookups.allowCoreThreadTimeOut(true);
         return lookups;
     }
@@ -228,10 +225,6 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
         session.clientCall()
                 .ifPresent(call -> headers.put(CallOrigin.CLIENT, call.client().toHeader()));
         client.ifPresent(address -> headers.put(FORWARDED_FOR, address));
-    }
-
-    String nodeId() {
-        return nodeId;
     }
 
     ForwardingCounters metrics() {

@@ -5,11 +5,9 @@ import io.mq.core.capacity.Holder;
 import io.mq.core.capacity.Permits;
 import io.mq.core.memory.MemoryAccount;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ServerChannel;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
@@ -34,15 +32,6 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
                 memory.capacities(),
                 Capacity.ofSetting("mq.grpc.connections-max", "gRPC connections", "reuse or close connections,"),
                 connectionsMax);
-    }
-
-    /** Wraps a factory of listening channels, so that all its channels share this limit. */
-    public ChannelFactory<ServerChannel> applyTo(ChannelFactory<? extends ServerChannel> channels) {
-        return () -> {
-            ServerChannel channel = channels.newChannel();
-            channel.pipeline().addFirst(this);
-            return channel;
-        };
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.mq.grpc.transport;
 import io.mq.core.error.Deadlines;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -47,6 +48,15 @@ public record EventLoops(
                         NettyRuntime.availableProcessors(), new DefaultThreadFactory("mq-grpc", true), io),
                 isEpoll ? EpollServerSocketChannel::new : NioServerSocketChannel::new,
                 isEpoll ? EpollSocketChannel::new : NioSocketChannel::new);
+    }
+
+    /** Returns a factory of listening channels in which these handlers see each accepted connection before gRPC does. */
+    public ChannelFactory<ServerChannel> channelsWith(ChannelHandler... handlers) {
+        return () -> {
+            ServerChannel channel = channels.newChannel();
+            channel.pipeline().addFirst(handlers);
+            return channel;
+        };
     }
 
     /** Returns the current thread's event loop, or a direct executor if the thread is not an event loop. */

@@ -39,7 +39,7 @@ class ClientStreamsTest {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())
-                .channelFactory(flows.applyTo(loops.channels()))
+                .channelFactory(loops.channelsWith(flows))
                 .directExecutor()
                 .addService(service)
                 .intercept(flows)

@@ -1,12 +1,11 @@
 package io.mq.web.console;
 
+import io.mq.core.message.Sha256;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -55,13 +54,9 @@ public final class SecurityHeaders {
     static String policyOf(String page) {
         String map =
                 IMPORT_MAP.matcher(page).results().findFirst().orElseThrow().group(1);
-        try {
-            byte[] asParsed = map.replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(asParsed);
-            return CONSOLE_POLICY.formatted(Base64.getEncoder().encodeToString(hash));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM must support SHA-256", e);
-        }
+        byte[] asParsed = map.replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
+        byte[] hash = Sha256.newDigest().digest(asParsed);
+        return CONSOLE_POLICY.formatted(Base64.getEncoder().encodeToString(hash));
     }
 
     /**

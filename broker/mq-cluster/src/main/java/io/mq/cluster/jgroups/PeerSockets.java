@@ -1,6 +1,6 @@
 package io.mq.cluster.jgroups;
 
-import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.task.DaemonThreads;
 import io.mq.core.tls.LiveCertificates;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -67,7 +67,7 @@ final class PeerSockets extends DefaultSocketFactory {
                     .exceptionally(timeout -> {
                         if (!tls.isClosed()) {
                             // Closing a TLS socket writes to it, which must not hold up the JVM's timer thread.
-                            ClusterThreads.named("mq-cluster-abort")
+                            DaemonThreads.named("mq-cluster-abort")
                                     .newThread(() -> Util.close(tls))
                                     .start();
                         }

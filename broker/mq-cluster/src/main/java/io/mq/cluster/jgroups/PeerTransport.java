@@ -1,6 +1,7 @@
 package io.mq.cluster.jgroups;
 
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.task.DaemonThreads;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ public final class PeerTransport extends TCP {
         });
         CompletableFuture<Void> closed = new CompletableFuture<>();
         var unused = closed.orTimeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS).exceptionally(timeout -> {
-            closing.forEach(connection -> ClusterThreads.named("mq-cluster-abort")
+            closing.forEach(connection -> DaemonThreads.named("mq-cluster-abort")
                     .newThread(() -> abort(connection))
                     .start());
             return null;

@@ -14,6 +14,7 @@ import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.file.DiskFullException;
 import io.mq.core.storage.directory.DataDirectory;
 import io.mq.core.task.BackgroundTasks;
+import io.mq.core.task.DaemonThreads;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -63,7 +64,7 @@ public final class LossMonitor implements AutoCloseable {
     private final LossReportStore reports;
     private final Supplier<Peers> peers;
     private final ScheduledThreadPoolExecutor threads =
-            new ScheduledThreadPoolExecutor(2, ClusterThreads.named("mq-history"));
+            new ScheduledThreadPoolExecutor(2, DaemonThreads.named("mq-history"));
     private final Map<String, String> disputes = new ConcurrentSkipListMap<>();
 
     /** What each diverged replica seemed to have lost in the previous comparison. */

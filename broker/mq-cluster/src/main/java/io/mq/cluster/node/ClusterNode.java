@@ -45,6 +45,7 @@ import io.mq.core.overview.NodeReport;
 import io.mq.core.storage.directory.DataDirectory;
 import io.mq.core.task.BackgroundTask;
 import io.mq.core.task.BackgroundTasks;
+import io.mq.core.task.DaemonThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -90,7 +91,7 @@ public final class ClusterNode implements NodeMembership, Closeable {
     private final NodeStartup startup;
     private final LocalBroker broker;
     private final MaintenanceThread thread = new MaintenanceThread();
-    private final ExecutorService snapshots = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-snapshot"));
+    private final ExecutorService snapshots = Executors.newSingleThreadExecutor(DaemonThreads.named("mq-snapshot"));
     private final BackgroundTasks tasks = new BackgroundTasks(System::nanoTime);
     private final BackgroundTask task = tasks.add("cluster maintenance makes no progress");
     private final ClusterAdministrator administrator;

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.task.DaemonThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -17,7 +18,7 @@ final class MaintenanceThread implements Executor {
     private static final Logger LOG = System.getLogger(MaintenanceThread.class.getName());
 
     private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, ClusterThreads.named("mq-cluster"));
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("mq-cluster"));
 
     private volatile Runnable step = () -> {};
     private volatile boolean hasEndedSteps;

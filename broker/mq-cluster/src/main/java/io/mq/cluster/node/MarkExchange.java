@@ -9,6 +9,7 @@ import io.mq.cluster.ratis.LogEnd;
 import io.mq.cluster.ratis.ShardStatus;
 import io.mq.cluster.rollback.RollbackDetector;
 import io.mq.cluster.thread.ClusterThreads;
+import io.mq.core.task.DaemonThreads;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -41,7 +42,7 @@ final class MarkExchange {
     private final RollbackDetector detector;
     private final Peers peers;
     private final LongSupplier nanoClock;
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-progress-marks"));
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(DaemonThreads.named("mq-progress-marks"));
     private final Map<String, Position> positions = new HashMap<>();
 
     /** Asks a peer that returns at once, so usually before it has started Ratis. */

@@ -3,6 +3,7 @@ package io.mq.cluster.ratis;
 import io.mq.cluster.ratisfixes.Payloads;
 import io.mq.cluster.thread.ClusterThreads;
 import io.mq.core.file.Disk;
+import io.mq.core.task.DaemonThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -61,7 +62,7 @@ final class EntryContents implements StateMachine.DataApi {
             Disk disk, Path directory, String shard, StateMachine.DataApi beforeFsync, Consumer<Throwable> onDamage)
             throws IOException {
         this.disk = disk;
-        this.writer = Executors.newSingleThreadExecutor(ClusterThreads.named("mq-payloads-" + shard));
+        this.writer = Executors.newSingleThreadExecutor(DaemonThreads.named("mq-payloads-" + shard));
         this.payloads = PayloadLog.open(disk, directory.resolve("payloads").resolve(shard), PAYLOAD_FILE_BYTES, writer);
         this.large = LargeEntries.open(disk, directory.resolve("large").resolve(shard));
         this.beforeFsync = beforeFsync;

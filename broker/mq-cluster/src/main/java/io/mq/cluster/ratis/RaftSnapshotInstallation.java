@@ -48,10 +48,6 @@ final class RaftSnapshotInstallation {
         stage = Stage.NONE;
     }
 
-    synchronized boolean isInProgress() {
-        return stage != Stage.NONE;
-    }
-
     /**
      * Returns whether the snapshot is installed but no leader has repeated its request, so that Ratis would wait
      * forever.

@@ -104,12 +104,6 @@ public final class RatisNode implements Closeable {
      *
      * @param position the last entry that the local replica's state includes
      * @param events receives the log's events and snapshot requests
-     */
-    RaftLog.Opener log(String shard, LogPosition position, ShardEvents events) {
-        return log(shard, position, events, Optional.empty());
-    }
-
-    /**
      * @param route the route to leaders on other nodes; empty if proposals are accepted only while this node is the
      *     leader
      */

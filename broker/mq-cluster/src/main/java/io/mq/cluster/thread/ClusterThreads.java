@@ -1,6 +1,7 @@
 package io.mq.cluster.thread;
 
 import io.mq.core.error.Deadlines;
+import io.mq.core.task.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -8,7 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -20,17 +20,9 @@ public final class ClusterThreads {
 
     private ClusterThreads() {}
 
-    public static ThreadFactory named(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
-    }
-
     /** Returns an executor for rare tasks, which keeps no thread and need not be stopped. */
     public static Executor threadPerTask(String name) {
-        return task -> named(name).newThread(task).start();
+        return task -> DaemonThreads.named(name).newThread(task).start();
     }
 
     /**
@@ -38,7 +30,12 @@ public final class ClusterThreads {
      */
     public static ExecutorService boundedPool(String name, int threads, int waitingMax) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(waitingMax), named(name));
+                threads,
+                threads,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(waitingMax),
+                DaemonThreads.named(name));
         executor.allowCoreThreadTimeOut(true);
         return executor;
     }

@@ -66,7 +66,9 @@ final class SingleReplica {
                 stateMachine,
                 JournalListener.NONE,
                 replica -> closingNode(
-                        opened.log(SHARD, LogPosition.START, ShardEvents.NONE).open(replica), opened),
+                        opened.log(SHARD, LogPosition.START, ShardEvents.NONE, Optional.empty())
+                                .open(replica),
+                        opened),
                 Thread::new);
         opened.start(CLUSTER);
         ShardReplica shard = new ShardReplica(opened, SHARD);

@@ -86,14 +86,10 @@ public final class IncomingRaftSnapshot {
         this.pieces = pieces;
     }
 
-    /** Starts receiving a snapshot, reusing any segment data left by an interrupted transfer. */
-    public static IncomingRaftSnapshot begin(ShardDirectory directory, List<SnapshotPiece> pieces) throws IOException {
-        return begin(directory, pieces, Map.of());
-    }
-
     /**
-     * Starts receiving a snapshot with segments of which the sender has found no sound copy. They are accepted as they
-     * are, because one lost batch must not keep a shard from being replicated.
+     * Starts receiving a snapshot, reusing any segment data left by an interrupted transfer. Segments of which the
+     * sender has found no sound copy are accepted as they are, because one lost batch must not keep a shard from being
+     * replicated.
      *
      * @param damaged for each such piece by name, the damaged ranges of which this node may have the last copy
      * @throws IOException if the installation would delete a sound copy of damaged data

@@ -50,11 +50,6 @@ public final class Deletions {
         this.nanoClock = nanoClock;
     }
 
-    /** Returns an instance without a retention hold, for a command that runs without a broker. */
-    public static Deletions offline() {
-        return new Deletions(topic -> false, System::nanoTime);
-    }
-
     /**
      * Holds all deletions that involve the object store, even requested ones, while the supplier returns a cause.
      *

@@ -128,10 +128,6 @@ final class JournalFile implements Closeable {
         return salt;
     }
 
-    int position() {
-        return position;
-    }
-
     /** Returns whether the file has space for a block of this size plus the end marker. */
     boolean hasSpaceFor(int blockBytes) {
         return position + blockBytes + JournalBlock.HEADER_BYTES <= capacity;

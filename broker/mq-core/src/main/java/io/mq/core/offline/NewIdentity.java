@@ -83,10 +83,6 @@ public final class NewIdentity {
                 .toList();
     }
 
-    History history() {
-        return history;
-    }
-
     /** Copies tiered segments into the new history. Does not use the store if there are none. */
     public void copyTiered(ObjectStore store, History source, List<StoredObject> objects) throws IOException {
         if (objects.isEmpty()) {

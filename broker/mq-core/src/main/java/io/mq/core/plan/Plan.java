@@ -2,11 +2,11 @@ package io.mq.core.plan;
 
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
+import io.mq.core.message.Sha256;
 import io.mq.core.plan.Effect.Kind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -65,13 +65,9 @@ public final class Plan {
     }
 
     private static long fingerprint(Stream<?> subject) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            subject.forEach(part -> digest.update((part + "\0").getBytes(StandardCharsets.UTF_8)));
-            return ByteBuffer.wrap(digest.digest()).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        subject.forEach(part -> digest.update((part + "\0").getBytes(StandardCharsets.UTF_8)));
+        return ByteBuffer.wrap(digest.digest()).getLong();
     }
 
     public List<Effect> effects() {

@@ -348,10 +348,6 @@ public final class AccessAdministration {
                         Reason.RULE_NOT_FOUND, "there is no rule with this id; list the rules to see their ids"));
     }
 
-    public AccessExplanation explain(Optional<String> user, String operation, String resource) {
-        return explain(user, Set.of(), operation, resource);
-    }
-
     /**
      * Explains why an operation is allowed or denied. Only an administrator may query another user, or name roles.
      *

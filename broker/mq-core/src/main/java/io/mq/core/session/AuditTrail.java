@@ -42,11 +42,6 @@ final class AuditTrail {
         add(user, action, object, Outcome.REFUSED, Detail.EMPTY);
     }
 
-    /** Runs a change and records its outcome in the audit log. */
-    <T> CompletableFuture<T> change(String user, String action, String object, Supplier<CompletableFuture<T>> change) {
-        return change(user, action, object, Detail.of(action), change);
-    }
-
     /** Runs a change whose detail is known beforehand, and records its outcome. */
     <T> CompletableFuture<T> change(
             String user, String action, String object, Detail detail, Supplier<CompletableFuture<T>> change) {

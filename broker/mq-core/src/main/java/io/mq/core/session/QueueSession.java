@@ -20,7 +20,6 @@ import io.mq.core.message.group.GroupPause;
 import io.mq.core.message.group.GroupSettings;
 import io.mq.core.queue.Queues;
 import io.mq.core.queue.admin.Cancellation;
-import io.mq.core.queue.admin.DiscardRequest;
 import io.mq.core.queue.admin.Explanation;
 import io.mq.core.queue.admin.FailureFilter;
 import io.mq.core.queue.admin.FailureTally;
@@ -30,7 +29,6 @@ import io.mq.core.queue.admin.MessagePlace;
 import io.mq.core.queue.admin.ProgressTransfer.FailedMessage;
 import io.mq.core.queue.admin.QueueOperations;
 import io.mq.core.queue.admin.RedriveRequest;
-import io.mq.core.queue.admin.RedriveSelection;
 import io.mq.core.queue.admin.Triage;
 import io.mq.core.queue.lease.LeasedBatch;
 import io.mq.core.queue.lease.Membership;
@@ -435,36 +433,11 @@ public final class QueueSession {
         return operations().redrive(topic, group, request);
     }
 
-    public CompletableFuture<RedriveSelection.Result> redrive(String topic, String group, RedriveSelection selection) {
-        Triage triage = triage(topic, group, selection.filter());
-        return selection.isDryRun()
-                ? triage.redrive(selection)
-                : audited(
-                        "redrive",
-                        group,
-                        Details.ofRedrive(topic, selection),
-                        () -> triage.redrive(selection),
-                        RedriveSelection.Result::matched);
-    }
-
     public CompletableFuture<FailureTally> tally(
             String topic, String group, DeliveryState state, FailureFilter filter) {
         authorizer.require(Operation.CONSUME, Kind.TOPIC, topic);
         authorizer.requireVisible(Kind.GROUP, group);
         return operations().triage(topic, group).tally(state, filter);
-    }
-
-    /** Authorizes and calls {@link Triage#discard}. */
-    public CompletableFuture<Integer> discard(String topic, String group, DiscardRequest request) {
-        Triage triage = triage(topic, group, request.filter());
-        return request.isDryRun()
-                ? triage.discard(request)
-                : audited(
-                        "discard",
-                        group,
-                        Details.ofDiscard(topic, request),
-                        () -> triage.discard(request),
-                        count -> count);
     }
 
     /**

@@ -76,11 +76,6 @@ public final class ReadSession {
         return broker.groups().stuckReaders();
     }
 
-    public CompletableFuture<Fetched> fetch(
-            String topic, int partition, long offset, int messagesMax, int bytesMax, Duration wait) {
-        return fetch(topic, partition, offset, messagesMax, bytesMax, wait, bytes -> true);
-    }
-
     /** @param memory reserves bytes from the caller's memory budget; see {@link io.mq.core.broker.fetch.MessageFetcher} */
     public CompletableFuture<Fetched> fetch(
             String topic,

@@ -57,16 +57,11 @@ public final class PlainSegmentRewrite implements Closeable {
     /**
      * Starts rewriting the log's oldest unencrypted segment that awaits no repair.
      *
+     * @param fromInclusive segments that begin before this offset are ignored
      * @param transform transforms each batch; must preserve its offsets, record count and append time
      * @return the rewrite, or empty if there is nothing to rewrite. Only segments that were already complete at the
      *     last checkpoint are considered.
      */
-    public static Optional<PlainSegmentRewrite> ofOldestPlain(SegmentLog log, UnaryOperator<RecordBatch> transform)
-            throws IOException {
-        return ofOldestPlain(log, 0, transform);
-    }
-
-    /** Like {@link #ofOldestPlain(SegmentLog, UnaryOperator)}, but ignores the segments that begin before an offset. */
     public static Optional<PlainSegmentRewrite> ofOldestPlain(
             SegmentLog log, long fromInclusive, UnaryOperator<RecordBatch> transform) throws IOException {
         for (LogSegment segment : log.segments()) {

@@ -16,7 +16,6 @@ record Der(int tag, byte[] contents, byte[] whole) {
 
     static final int INTEGER = 0x02;
     static final int OCTET_STRING = 0x04;
-    static final int OBJECT_IDENTIFIER = 0x06;
     static final int SEQUENCE = 0x30;
 
     /** The context-specific tag {@code [0]}. */

@@ -39,7 +39,7 @@ class SnapshotPrunerTest {
         SnapshotId damaged = new SnapshotId(id.history(), 2);
         store.objects.put("manifests/" + damaged, new byte[1]);
         StoreEpoch epoch = new StoreEpoch(id.history(), 3, 2, 2, List.of(damaged, id));
-        new SnapshotPruner(store, epoch, Deletions.offline(), Progress.NONE)
+        new SnapshotPruner(store, epoch, new Deletions(topic -> false, System::nanoTime), Progress.NONE)
                 .prune(new SnapshotPruner.Request(1, true, true, Set.of("tier/dead", "tier/in-snapshot"), Set.of()));
 
         assertThat(id.history().list(store, "")).containsOnlyKeys(kept);

@@ -486,7 +486,7 @@ class CheckpointerTest {
         publish(100);
         fixture.data().checkpoint();
         try (PlainSegmentRewrite rewrite = PlainSegmentRewrite.ofOldestPlain(
-                        fixture.log(topic.partition(0)), batch -> batch)
+                        fixture.log(topic.partition(0)), 0, batch -> batch)
                 .orElseThrow()) {
             assertThat(rewrite.advance(1 << 20)).isFalse();
             assertThat(rewrite.advance(1 << 20)).isTrue();

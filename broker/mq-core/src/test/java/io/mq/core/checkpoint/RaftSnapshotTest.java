@@ -272,7 +272,7 @@ class RaftSnapshotTest {
             RaftSnapshotTransfer.fetch(snapshot, receiver.fixture.directory(), random);
             List<SnapshotPiece> pieces = new ArrayList<>(snapshot.pieces());
             pieces.remove(missingPiece);
-            IncomingRaftSnapshot lacking = IncomingRaftSnapshot.begin(receiver.fixture.directory(), pieces);
+            IncomingRaftSnapshot lacking = IncomingRaftSnapshot.begin(receiver.fixture.directory(), pieces, Map.of());
             ByteBuffer image = ByteBuffer.allocate((int) snapshot.image().bytes());
             snapshot.read(0, 0, image);
             lacking.append(0, image.flip());
@@ -571,7 +571,7 @@ class RaftSnapshotTest {
 
     private void rewriteOldestPlain(Node node, UnaryOperator<RecordBatch> change) throws IOException {
         try (PlainSegmentRewrite rewrite = PlainSegmentRewrite.ofOldestPlain(
-                        node.fixture.log(topic.partition(0)), batch -> {
+                        node.fixture.log(topic.partition(0)), 0, batch -> {
                             RecordBatch changed = change.apply(batch);
                             changed.stamp(batch.baseOffset());
                             return changed;
@@ -806,7 +806,8 @@ class RaftSnapshotTest {
     @Test
     void incompleteSnapshotIsRejected() throws IOException {
         try (OutgoingSnapshot snapshot = open()) {
-            IncomingRaftSnapshot begun = IncomingRaftSnapshot.begin(receiver.fixture.directory(), snapshot.pieces());
+            IncomingRaftSnapshot begun =
+                    IncomingRaftSnapshot.begin(receiver.fixture.directory(), snapshot.pieces(), Map.of());
             assertThatIOException().isThrownBy(() -> receiver.install(begun));
             begun.append(0, ByteBuffer.wrap(new byte[] {1}));
             assertThatIOException()
@@ -824,7 +825,8 @@ class RaftSnapshotTest {
         publish("later", 20);
         sender.fixture.data().checkpoint();
         try (OutgoingSnapshot next = open()) {
-            IncomingRaftSnapshot again = IncomingRaftSnapshot.begin(receiver.fixture.directory(), next.pieces());
+            IncomingRaftSnapshot again =
+                    IncomingRaftSnapshot.begin(receiver.fixture.directory(), next.pieces(), Map.of());
             assertThat(again.receivedBytes(0)).isZero();
             for (int piece = 1; piece < 4; piece++) {
                 assertThat(again.receivedBytes(piece))

@@ -5,6 +5,7 @@ import io.mq.core.storage.directory.ShardDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** Transfers a snapshot from one replica to another in the same process. */
@@ -17,7 +18,7 @@ public final class RaftSnapshotTransfer {
     /** Fetches the missing bytes in chunks of random size. */
     public static IncomingRaftSnapshot fetch(OutgoingSnapshot sent, ShardDirectory receiver, RandomGenerator random)
             throws IOException {
-        return fetch(sent, IncomingRaftSnapshot.begin(receiver, sent.pieces()), random);
+        return fetch(sent, IncomingRaftSnapshot.begin(receiver, sent.pieces(), Map.of()), random);
     }
 
     /** Fetches the state image, and counts the receiver's own segments as received. */
@@ -28,7 +29,7 @@ public final class RaftSnapshotTransfer {
             sent.read(piece, offset, bytes);
             return bytes.flip();
         };
-        IncomingRaftSnapshot received = IncomingRaftSnapshot.begin(receiver.directory(), sent.pieces());
+        IncomingRaftSnapshot received = IncomingRaftSnapshot.begin(receiver.directory(), sent.pieces(), Map.of());
         received.append(0, sender.read(0, 0, (int) sent.image().bytes()));
         received.reuse(receiver.data().state(), sender, new HashMap<>());
         return received;

@@ -263,7 +263,9 @@ class SnapshotRestoreTest {
             original.create("t", 1);
             var request =
                     new ScheduleRequest("t", "s", Timing.cron("@hourly", ""), MissedPolicy.ONE, Records.record("tick"));
-            broker.schedules().declare(request, new ScheduleOwner("", "")).join();
+            broker.schedules()
+                    .declare(request, new ScheduleOwner("", ""), false)
+                    .join();
             original.passTime(Duration.ofHours(1));
             broker.schedules().start((owner, topic) -> bytes -> {});
             await().until(() -> broker.schedules().statistics().published() == 1);

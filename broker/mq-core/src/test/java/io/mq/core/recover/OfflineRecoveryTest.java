@@ -317,7 +317,10 @@ class OfflineRecoveryTest {
         node.create("empty", 1);
         var request = new ScheduleRequest(
                 "lost", "daily", Timing.every(Duration.ofDays(1)), MissedPolicy.ONE, record("tick"));
-        node.broker().schedules().declare(request, new ScheduleOwner("", "")).join();
+        node.broker()
+                .schedules()
+                .declare(request, new ScheduleOwner("", ""), false)
+                .join();
         crash(Survival.EVERYTHING);
         checkpoint = Optional.empty();
 

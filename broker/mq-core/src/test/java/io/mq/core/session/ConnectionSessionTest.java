@@ -113,13 +113,13 @@ class ConnectionSessionTest extends SessionFixture {
         assertRefused(
                 Reason.PERMISSION_DENIED,
                 () -> bob.reader()
-                        .fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO)
+                        .fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO, bytes -> true)
                         .join());
         bob.connections().release(CONNECTION, queue.id()).join();
         bob.connections().close(CONNECTION).join();
 
         assertThat(admin.reader()
-                        .fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO)
+                        .fetch(queue.name(), 0, 0, 1, 1000, Duration.ZERO, bytes -> true)
                         .join()
                         .messages())
                 .hasSize(1);

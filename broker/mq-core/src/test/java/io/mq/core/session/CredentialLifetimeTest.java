@@ -149,7 +149,7 @@ class CredentialLifetimeTest extends SessionFixture {
     }
 
     private CompletableFuture<?> fetch(Kind kind, Duration wait) {
-        return signIn(kind).reader().fetch("news", 0, 0, 1, 1 << 20, wait);
+        return signIn(kind).reader().fetch("news", 0, 0, 1, 1 << 20, wait, bytes -> true);
     }
 
     private void openCalls(int level) throws IOException {

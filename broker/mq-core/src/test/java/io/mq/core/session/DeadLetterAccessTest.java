@@ -29,12 +29,13 @@ class DeadLetterAccessTest extends SessionFixture {
 
         assertThat(eve.topics().list()).extracting(each -> each.topic().name()).containsExactly("news");
         assertRefused(
-                Reason.PERMISSION_DENIED, () -> eve.reader().fetch("payroll.dlq", 0, 0, 1, 1 << 20, Duration.ZERO));
+                Reason.PERMISSION_DENIED,
+                () -> eve.reader().fetch("payroll.dlq", 0, 0, 1, 1 << 20, Duration.ZERO, bytes -> true));
         assertRefused(Reason.PERMISSION_DENIED, () -> receive(eve, "payroll.dlq", Duration.ZERO));
 
         allow("eve", "consume topic:payroll.dlq");
         assertThat(eve.reader()
-                        .fetch("payroll.dlq", 0, 0, 1, 1 << 20, Duration.ZERO)
+                        .fetch("payroll.dlq", 0, 0, 1, 1 << 20, Duration.ZERO, bytes -> true)
                         .join()
                         .messages())
                 .hasSize(1);

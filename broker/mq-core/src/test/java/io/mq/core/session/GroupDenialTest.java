@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,9 @@ class GroupDenialTest extends SessionFixture {
     }
 
     private boolean explainsAsAllowed(String operation) {
-        return kim.access().explain(Optional.empty(), operation, "group:w").isAllowed();
+        return kim.access()
+                .explain(Optional.empty(), Set.of(), operation, "group:w")
+                .isAllowed();
     }
 
     private void addRule(boolean allows, String permission) {

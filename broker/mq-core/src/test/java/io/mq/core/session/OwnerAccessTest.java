@@ -205,7 +205,7 @@ class OwnerAccessTest extends SessionFixture {
                 .create(Optional.of(decomposed), "job", Optional.empty(), List.of())
                 .join();
 
-        assertThat(access.explain(Optional.of(decomposed), "describe", "cluster")
+        assertThat(access.explain(Optional.of(decomposed), Set.of(), "describe", "cluster")
                         .isAllowed())
                 .isTrue();
     }

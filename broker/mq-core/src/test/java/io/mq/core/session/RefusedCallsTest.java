@@ -228,7 +228,7 @@ class RefusedCallsTest extends SessionFixture {
                 .publishAll(
                         "wide",
                         bulk -> IntStream.of(partitions)
-                                .forEach(each -> bulk.add(OptionalInt.of(each), Records.record("x"))),
+                                .forEach(each -> bulk.add(OptionalInt.of(each), Records.record("x"), Optional.empty())),
                         Optional.empty(),
                         Due.NOW,
                         Optional.empty(),

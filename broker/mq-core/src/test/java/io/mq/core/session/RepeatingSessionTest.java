@@ -118,7 +118,7 @@ class RepeatingSessionTest extends SessionFixture {
         return fixture
                 .broker()
                 .reader()
-                .fetch("news", partition, offset, 10_000, 1 << 24, Duration.ZERO)
+                .fetch("news", partition, offset, 10_000, 1 << 24, Duration.ZERO, bytes -> true)
                 .join()
                 .messages()
                 .stream()
@@ -378,7 +378,7 @@ class RepeatingSessionTest extends SessionFixture {
         var request = new ScheduleRequest("news", "broken", MINUTELY, MissedPolicy.ONE, TICK);
         fixture.broker()
                 .schedules()
-                .declare(request, new ScheduleOwner("ann", "unreadable"))
+                .declare(request, new ScheduleOwner("ann", "unreadable"), false)
                 .join();
         declare(admin, "s");
 

@@ -35,7 +35,7 @@ class RevocationTest extends SessionFixture {
 
     private List<CompletableFuture<?>> waitingCalls() {
         return List.of(
-                bob.reader().fetch("news", 0, 0, 1, 1 << 20, WAIT),
+                bob.reader().fetch("news", 0, 0, 1, 1 << 20, WAIT, bytes -> true),
                 bob.reader().fetchOldest("news", 0, 1, 1 << 20, WAIT, bytes -> true),
                 bob.reader().fetchBatches("news", 0, 0, 1 << 20, WAIT),
                 bob.queues().receive(work("news"), 1, WAIT));
@@ -75,7 +75,7 @@ class RevocationTest extends SessionFixture {
     @Test
     void forwardedCallDeliversNothingAfterAPasswordChange() {
         put(new User("bob", Optional.of("old hash"), Set.of("consumer"), "").toEntry());
-        CompletableFuture<?> fetch = forwarded("bob").reader().fetch("news", 0, 0, 1, 1 << 20, WAIT);
+        CompletableFuture<?> fetch = forwarded("bob").reader().fetch("news", 0, 0, 1, 1 << 20, WAIT, bytes -> true);
 
         put(new User("bob", Optional.of("new hash"), Set.of("consumer"), "").toEntry());
         fixture.publish("news", "secret");

@@ -436,7 +436,9 @@ class SessionsTest {
         alice.reader().fetchBatches("orders", 0, 0, 1 << 20, Duration.ZERO).join();
 
         assertThat(Duration.ofNanos(alice.consumePauseNanos())).hasSeconds(3);
-        assertRefused(Reason.QUOTA_EXCEEDED, () -> alice.reader().fetch("orders", 0, 0, 1, 1 << 20, Duration.ZERO));
+        assertRefused(
+                Reason.QUOTA_EXCEEDED,
+                () -> alice.reader().fetch("orders", 0, 0, 1, 1 << 20, Duration.ZERO, bytes -> true));
     }
 
     @Test
@@ -642,8 +644,11 @@ class SessionsTest {
                             .join(),
                     () -> queues.free(topic, "g", first).join(),
                     () -> queues.skip(topic, "g", first).join(),
-                    () -> queues.redrive(topic, "g", dryRun(FailureFilter.ANY)).join(),
-                    () -> queues.discard(
+                    () -> alice.plans()
+                            .redrive(topic, "g", dryRun(FailureFilter.ANY), Optional.empty())
+                            .join(),
+                    () -> alice.plans()
+                            .discard(
                                     topic,
                                     "g",
                                     new DiscardRequest(
@@ -651,7 +656,8 @@ class SessionsTest {
                                             FailureFilter.ANY,
                                             Optional.empty(),
                                             Optional.empty(),
-                                            true))
+                                            true),
+                                    Optional.empty())
                             .join());
             calls.forEach(call -> assertRefused(Reason.PERMISSION_DENIED, call));
             for (RedriveRequest.Action action : RedriveRequest.Action.values()) {
@@ -672,13 +678,14 @@ class SessionsTest {
     void selectingDeadLettersByPatternOrSearchNeedsConsume() {
         allow("all group:g");
         allow("describe topic:other");
-        QueueSession queues = aliceWithoutRoles().queues();
+        PlanSession plans = aliceWithoutRoles().plans();
         FailureFilter byPattern = new FailureFilter(Optional.empty(), Optional.empty(), Optional.of("card <*>"), "");
 
         for (FailureFilter filter : List.of(byPattern, FailureFilter.containing("card"))) {
             assertRefused(
                     Reason.PERMISSION_DENIED,
-                    () -> queues.redrive("other", "g", dryRun(filter)).join());
+                    () -> plans.redrive("other", "g", dryRun(filter), Optional.empty())
+                            .join());
         }
     }
 

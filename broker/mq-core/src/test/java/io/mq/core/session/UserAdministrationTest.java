@@ -246,7 +246,7 @@ class UserAdministrationTest extends SessionFixture {
         assertThat(readable(shop, topics)).containsExactly("shop-orders", "shop-europe");
         assertThat(readable(europe, topics)).containsExactly("shop-eu-orders");
         assertThat(admin.access()
-                        .explain(Optional.of("shop"), "consume", "topic:shop-eu-orders")
+                        .explain(Optional.of("shop"), Set.of(), "consume", "topic:shop-eu-orders")
                         .note())
                 .hasValueSatisfying(note -> assertThat(note).contains("another user"));
 
@@ -530,13 +530,13 @@ class UserAdministrationTest extends SessionFixture {
         assertThat(ofKim.apply("news").note().orElseThrow()).contains("does not map [admin, intern]");
         assertThat(ofKim.apply("payroll").isAllowed()).isFalse();
         assertThat(narrow.access()
-                        .explain(Optional.empty(), "consume", "topic:news")
+                        .explain(Optional.empty(), Set.of(), "consume", "topic:news")
                         .note()
                         .orElseThrow())
                 .contains("token's scope");
         assertThat(user("sam")
                         .access()
-                        .explain(Optional.empty(), "consume", "topic:news")
+                        .explain(Optional.empty(), Set.of(), "consume", "topic:news")
                         .note())
                 .isEmpty();
     }
@@ -630,13 +630,15 @@ class UserAdministrationTest extends SessionFixture {
 
     @Test
     void explanationUsesProviderRolesOrSaysThatItCannot() {
-        AccessExplanation unknown = admin.access().explain(Optional.of("kim"), "consume", "topic:news");
+        AccessExplanation unknown = admin.access().explain(Optional.of("kim"), Set.of(), "consume", "topic:news");
         assertThat(unknown.isAllowed()).isFalse();
         assertThat(unknown.note().orElseThrow()).contains("cannot tell which roles");
 
         assertThat(List.of(
                         admin.access().explain(Optional.of("kim"), Set.of("consumer"), "consume", "topic:news"),
-                        external("kim", "consumer").access().explain(Optional.of("kim"), "consume", "topic:news")))
+                        external("kim", "consumer")
+                                .access()
+                                .explain(Optional.of("kim"), Set.of(), "consume", "topic:news")))
                 .allMatch(known -> known.isAllowed() && known.note().isEmpty());
         assertRefused(
                 Reason.PERMISSION_DENIED,

@@ -79,8 +79,8 @@ final class RepeatingSchedules {
         Record message = Records.record(name)
                 .withKey(Optional.of(StandardCharsets.UTF_8.encode("k" + scenario.random.nextInt(5))));
         var request = new ScheduleRequest(TOPIC, name, timing, scenario.oneOf(MissedPolicy.values()), message);
-        Reply<?> reply =
-                world.call("declare " + name, broker -> broker.schedules().declare(request, new ScheduleOwner("", "")));
+        Reply<?> reply = world.call(
+                "declare " + name, broker -> broker.schedules().declare(request, new ScheduleOwner("", ""), false));
         if (reply.isOk() && !names.contains(name)) {
             names.add(name);
         }

@@ -3,6 +3,7 @@ package io.mq.core.simulation;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.shard.ShardDataConfig;
 import io.mq.core.config.Configuration;
+import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.JournalConfig;
 import io.mq.core.objectstore.ObjectStore;
 import io.mq.core.objectstore.StoreConfig;
@@ -113,7 +114,7 @@ final class Scenario {
         return new BrokerConfig(
                 base.dataDirectory(),
                 new ShardDataConfig(
-                        journal, base.data().openFilesMax(), base.data().tailBytesMax()),
+                        journal, base.data().openFilesMax(), base.data().tailBytesMax(), CatchUpLimits.NONE, 1),
                 base.delivery(),
                 base.stallWarning(),
                 base.limits(),

@@ -42,7 +42,7 @@ public final class TransactionCommandMix {
     /** Returns parts that append one message to each log. */
     public static TransactionParts publishing(String payload, PartitionId... logs) {
         return TransactionParts.NONE.withBatches(Stream.of(logs)
-                .map(log -> new BatchPart(log, RecordBatch.of(List.of(Records.record(payload)))))
+                .map(log -> new BatchPart(log, 0, RecordBatch.of(List.of(Records.record(payload)))))
                 .toList());
     }
 

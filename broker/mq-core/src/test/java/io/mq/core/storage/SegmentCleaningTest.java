@@ -323,7 +323,7 @@ class SegmentCleaningTest {
         Cleanings.clean(log, 0, 32, THIRDS);
         Path before = fixture.files(".log").get(0);
         try (PlainSegmentRewrite rewrite =
-                PlainSegmentRewrite.ofOldestPlain(log, batch -> batch).orElseThrow()) {
+                PlainSegmentRewrite.ofOldestPlain(log, 0, batch -> batch).orElseThrow()) {
             assertThat(rewrite.advance(1 << 20)).isFalse();
             assertThat(rewrite.advance(1 << 20)).isTrue();
             assertThat(rewrite.output().tryReplace()).isTrue();

@@ -47,7 +47,7 @@ class SegmentRewriteTest {
     }
 
     private static void rewriteOldest(SegmentLog log) throws IOException {
-        try (PlainSegmentRewrite rewrite = PlainSegmentRewrite.ofOldestPlain(log, SegmentRewriteTest::longer)
+        try (PlainSegmentRewrite rewrite = PlainSegmentRewrite.ofOldestPlain(log, 0, SegmentRewriteTest::longer)
                 .orElseThrow()) {
             while (!rewrite.advance(300)) {
                 assertThat(rewrite.bytes()).isPositive();
@@ -182,7 +182,7 @@ class SegmentRewriteTest {
     @Test
     void rewriteDoesNotRestoreASegmentDeletedByRetention() throws Exception {
         Optional<PlainSegmentRewrite> begun =
-                PlainSegmentRewrite.ofOldestPlain(fixture.log(), SegmentRewriteTest::longer);
+                PlainSegmentRewrite.ofOldestPlain(fixture.log(), 0, SegmentRewriteTest::longer);
         try (PlainSegmentRewrite rewrite = begun.orElseThrow()) {
             assertThat(rewrite.advance(10_000)).isFalse();
             fixture.log().advanceStart(30);
@@ -200,7 +200,7 @@ class SegmentRewriteTest {
     @Test
     void segmentsAreNotRewrittenBeforeTheyAreCheckpointed() throws IOException {
         LogFixture unknown = LogFixture.create().append(RECORDS);
-        assertThat(PlainSegmentRewrite.ofOldestPlain(unknown.log(), SegmentRewriteTest::longer))
+        assertThat(PlainSegmentRewrite.ofOldestPlain(unknown.log(), 0, SegmentRewriteTest::longer))
                 .isEmpty();
     }
 }

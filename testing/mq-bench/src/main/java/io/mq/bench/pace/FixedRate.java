@@ -1,6 +1,5 @@
 package io.mq.bench.pace;
 
-import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -18,11 +17,6 @@ public final class FixedRate {
     /** @param perSecond more than 0 */
     public FixedRate(double perSecond) {
         this.perSecond = perSecond;
-    }
-
-    /** Returns the number of messages that fit into the given time. */
-    public long countIn(Duration time) {
-        return (long) (time.toNanos() / NANOS_PER_SECOND * perSecond);
     }
 
     /**

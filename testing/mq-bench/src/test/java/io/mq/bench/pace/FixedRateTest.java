@@ -2,7 +2,6 @@ package io.mq.bench.pace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +15,5 @@ class FixedRateTest {
 
         assertThat(System.nanoTime() - due[3]).isNotNegative();
         assertThat(due[3] - due[0]).isEqualTo(10_000_000);
-        assertThat(rate.countIn(Duration.ofSeconds(7))).isEqualTo(2100);
     }
 }

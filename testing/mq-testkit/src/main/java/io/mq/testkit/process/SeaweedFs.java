@@ -156,14 +156,6 @@ public final class SeaweedFs implements AutoCloseable {
                 SECRET_KEY);
     }
 
-    /** Returns the {@link #settings} as options for a server or an offline command. */
-    public List<String> options(String prefix) {
-        return settings(prefix).entrySet().stream()
-                .map(setting -> "--%s=%s"
-                        .formatted(setting.getKey().substring("mq.".length()).replace('.', '-'), setting.getValue()))
-                .toList();
-    }
-
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();

@@ -102,10 +102,6 @@ public final class BulkPublish {
         this.keylessPartition = partitioner.choose(topic, Optional.empty(), id);
     }
 
-    public void add(OptionalInt wanted, Record record) {
-        add(wanted, record, Optional.empty());
-    }
-
     /**
      * @param dueAt the message's own due time, if any
      * @throws BrokerException if the partition does not exist, or the message exceeds a limit

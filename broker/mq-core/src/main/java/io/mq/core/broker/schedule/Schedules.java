@@ -77,12 +77,11 @@ public final class Schedules {
         return runner.statistics();
     }
 
-    /** Creates a schedule, or changes it if it differs from the request or has another owner. */
-    public CompletableFuture<Declared> declare(ScheduleRequest request, ScheduleOwner owner) {
-        return declare(request, owner, false);
-    }
-
-    /** @param mustBeNew whether to fail if the schedule exists, or is being created */
+    /**
+     * Creates a schedule, or changes it if it differs from the request or has another owner.
+     *
+     * @param mustBeNew whether to fail if the schedule exists, or is being created
+     */
     public CompletableFuture<Declared> declare(ScheduleRequest request, ScheduleOwner owner, boolean mustBeNew) {
         Record message = Templates.normalize(request.message());
         return withKey(request.topic(), request.name(), (topic, key) -> {

@@ -34,11 +34,6 @@ public record ShardDataConfig(
      */
     private static final int OPEN_FILES_MIN = 8;
 
-    /** Creates the limits of a single shard that keeps no entries for absent replicas. */
-    public ShardDataConfig(JournalConfig journal, int openFilesMax, long tailBytesMax) {
-        this(journal, openFilesMax, tailBytesMax, CatchUpLimits.NONE, 1);
-    }
-
     /** Returns the limits for one shard, with the open files and the tail cache divided evenly among all shards. */
     public ShardDataConfig perShard(int count) {
         return new ShardDataConfig(

@@ -52,10 +52,6 @@ public record TransactionParts(List<BatchPart> batches, List<AckPart> acks, List
             this(log, dueAt, batch, Optional.empty());
         }
 
-        public BatchPart(PartitionId partition, RecordBatch batch) {
-            this(partition, 0, batch);
-        }
-
         public BatchPart with(RecordBatch replacement) {
             return new BatchPart(log, dueAt, replacement, id);
         }

@@ -9,6 +9,7 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
 import io.mq.core.error.Reason;
 import io.mq.core.session.auth.AuthorizationHeader.Basic;
+import io.mq.core.task.DaemonThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.CharBuffer;
@@ -113,11 +114,12 @@ public final class PasswordChecks {
         this.externalUsers = externalUsers;
         this.loginThrottle = new LoginThrottle(nanoClock);
         this.checks = new ThreadPoolExecutor(
-                1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), task -> {
-                    Thread thread = new Thread(task, "mq-passwords");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+                1,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(WAITING_MAX),
+                DaemonThreads.named("mq-passwords"));
         checks.allowCoreThreadTimeOut(true);
     }
 

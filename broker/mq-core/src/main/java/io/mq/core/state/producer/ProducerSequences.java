@@ -96,31 +96,6 @@ public record ProducerSequences(int nextSequence, List<StoredBatch> recent) {
                 .findFirst();
     }
 
-    /** Returns the base offset of a batch that was sent earlier, if it is among the recent ones. */
-    public OptionalLong findOffset(RecordBatch batch) {
-        return covers(batch) ? findRecent(batch) : OptionalLong.empty();
-    }
-
-    /** Returns whether a batch that was sent earlier is certainly not stored. */
-    public boolean excludes(RecordBatch batch) {
-        return covers(batch) && findRecent(batch).isEmpty();
-    }
-
-    /** Returns whether the batch would be among the recent ones if it had been stored. */
-    private boolean covers(RecordBatch batch) {
-        for (StoredBatch oldest : recent) {
-            if (oldest.count > 0) {
-                // The shift compares modulo 2^31, where Kafka's sequence numbers wrap around.
-                return ((batch.baseSequence() - oldest.baseSequence) << 1) >= 0;
-            }
-            // This element is the epoch of KafkaSequences, and each epoch has its own sequence numbers.
-            if (oldest.baseSequence != batch.producerEpoch()) {
-                return false;
-            }
-        }
-        return false;
-    }
-
     private BrokerException refusal(Reason reason, String text, int sequence) {
         String next = Integer.toUnsignedString(nextSequence);
         return BrokerException.of(

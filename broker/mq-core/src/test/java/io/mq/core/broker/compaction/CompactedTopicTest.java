@@ -90,7 +90,11 @@ class CompactedTopicTest {
                 record -> publish(first, batch(Compression.ZSTD, record), Due.NOW),
                 record -> publish(first, batch(Compression.LZ4, record), LATER),
                 record -> broker.publisher()
-                        .collect("t", Optional.empty(), bulk -> bulk.add(first, record), Runnable::run),
+                        .collect(
+                                "t",
+                                Optional.empty(),
+                                bulk -> bulk.add(first, record, Optional.empty()),
+                                Runnable::run),
                 record -> transact(first, List.of(record), Optional.empty()),
                 record -> transact(first, List.of(), Optional.of(batch(Compression.ZSTD, record))));
     }

@@ -130,8 +130,10 @@ class DeduplicationTest {
                         topic,
                         id(id),
                         bulk -> IntStream.range(0, messages)
-                                .forEach(i ->
-                                        bulk.add(OptionalInt.empty(), i == 1 ? record("m") : record("k" + i, "m"))),
+                                .forEach(i -> bulk.add(
+                                        OptionalInt.empty(),
+                                        i == 1 ? record("m") : record("k" + i, "m"),
+                                        Optional.empty())),
                         Runnable::run)
                 .thenCompose(bulk -> bulk.submit(Optional.empty(), Due.NOW, Runnable::run));
     }

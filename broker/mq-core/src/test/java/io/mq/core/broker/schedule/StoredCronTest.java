@@ -30,7 +30,7 @@ class StoredCronTest {
         ScheduleRequest request = new ScheduleRequest("t", name, timing, MissedPolicy.ONE, Records.record(payload));
         return fixture.broker()
                 .schedules()
-                .declare(request, new ScheduleOwner("", ""))
+                .declare(request, new ScheduleOwner("", ""), false)
                 .join()
                 .schedule()
                 .nextTimes();

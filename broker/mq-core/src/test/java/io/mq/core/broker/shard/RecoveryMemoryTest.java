@@ -25,6 +25,7 @@ import io.mq.core.encryption.Keyring;
 import io.mq.core.error.StartupException;
 import io.mq.core.error.StartupFailure;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.JournalConfig;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.message.PartitionId;
@@ -107,7 +108,7 @@ class RecoveryMemoryTest {
 
     private ShardData open(long heapBytes) {
         return ShardData.open(
-                new ShardDataConfig(JOURNAL, 64, 0),
+                new ShardDataConfig(JOURNAL, 64, 0, CatchUpLimits.NONE, 1),
                 platform,
                 directory,
                 store,

@@ -9,6 +9,7 @@ import io.mq.core.command.log.AppendCommand;
 import io.mq.core.encryption.Keyring;
 import io.mq.core.file.Disk;
 import io.mq.core.file.SimulatedDisk;
+import io.mq.core.journal.CatchUpLimits;
 import io.mq.core.journal.JournalConfig;
 import io.mq.core.journal.JournalListener;
 import io.mq.core.message.PartitionId;
@@ -94,13 +95,25 @@ public final class ShardDataFixture implements AutoCloseable {
         ShardData.Platform platform = platform(disk, keyring);
         JournalSource journals =
                 new FileJournalSource(journal, platform, directory.shard(shard).journal(), JournalListener.NONE);
-        return open(new ShardDataConfig(journal, openFilesMax, 0), platform, directory, shard, store, journals);
+        return open(
+                new ShardDataConfig(journal, openFilesMax, 0, CatchUpLimits.NONE, 1),
+                platform,
+                directory,
+                shard,
+                store,
+                journals);
     }
 
     /** Opens a shard with the given journal source. */
     public static ShardDataFixture open(Disk disk, CheckpointStore store, JournalSource journals) {
         DataDirectory directory = DataDirectory.open(disk, ROOT, () -> "n1", NOW);
-        return open(new ShardDataConfig(JOURNAL, 64, 0), platform(disk, noKeys()), directory, 0, store, journals);
+        return open(
+                new ShardDataConfig(JOURNAL, 64, 0, CatchUpLimits.NONE, 1),
+                platform(disk, noKeys()),
+                directory,
+                0,
+                store,
+                journals);
     }
 
     private static ShardData.Platform platform(Disk disk, Keyring keyring) {

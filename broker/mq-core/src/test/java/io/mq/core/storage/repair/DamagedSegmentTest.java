@@ -183,7 +183,7 @@ class DamagedSegmentTest {
     void rewriteSkipsADamagedSegment() throws IOException {
         disk.delete(files.get(0));
         try (PlainSegmentRewrite rewrite =
-                PlainSegmentRewrite.ofOldestPlain(log, batch -> batch).orElseThrow()) {
+                PlainSegmentRewrite.ofOldestPlain(log, 0, batch -> batch).orElseThrow()) {
             assertThat(rewrite.advance(1)).isFalse();
         }
         assertThat(log.damage().awaitsRepair(0)).isTrue();

@@ -1,0 +1,17 @@
+package io.mq.core.task;
+
+import java.util.concurrent.ThreadFactory;
+
+/** Creates threads that do not keep the JVM running. */
+public final class DaemonThreads {
+
+    private DaemonThreads() {}
+
+    public static ThreadFactory named(String name) {
+        return task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+}
