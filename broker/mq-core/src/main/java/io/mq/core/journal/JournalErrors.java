@@ -1,5 +1,6 @@
 package io.mq.core.journal;
 
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
 import java.time.Duration;
@@ -26,8 +27,14 @@ public final class JournalErrors {
                         .formatted(level));
     }
 
-    static BrokerException notRaised() {
-        return BrokerException.notLeading("this node's replica of the shard is not up to date yet; retry");
+    /**
+     * Returns the error for a command that needs more than a replica's level. Below the oldest written level, the replica is
+     * about to be raised or is installing a Raft snapshot, so the caller must retry.
+     */
+    public static BrokerException belowLevel(int level, int required) {
+        return level < FeatureLevels.OLDEST_WRITTEN
+                ? BrokerException.notLeading("this node's replica of the shard is not up to date yet; retry")
+                : tooNew(required);
     }
 
     static BrokerException busy(long queuedBytes) {

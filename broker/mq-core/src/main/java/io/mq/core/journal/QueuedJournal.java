@@ -1,7 +1,6 @@
 package io.mq.core.journal;
 
 import io.mq.core.command.Command;
-import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.command.RaiseLevelCommand;
 import io.mq.core.command.StateMachine;
@@ -89,15 +88,10 @@ public abstract class QueuedJournal implements Journal {
     @Override
     public final <R> CompletableFuture<R> submit(Command<R> command, int size) {
         int level = stateMachine.featureLevel();
-        if (level < FeatureLevels.OLDEST_WRITTEN) {
-            return command instanceof RaiseLevelCommand
-                    ? queue.submit(command, size)
-                    : CompletableFuture.failedFuture(JournalErrors.notRaised());
-        }
         int required = command.requiredLevel();
-        return required <= level
+        return required <= level || command instanceof RaiseLevelCommand
                 ? queue.submit(command, size)
-                : CompletableFuture.failedFuture(JournalErrors.tooNew(required));
+                : CompletableFuture.failedFuture(JournalErrors.belowLevel(level, required));
     }
 
     @Override

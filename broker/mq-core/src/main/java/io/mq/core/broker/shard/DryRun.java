@@ -43,8 +43,9 @@ public final class DryRun {
     }
 
     public void submit(Shard shard, Command<?> command) {
-        if (!shard.hasLevel(command.requiredLevel())) {
-            throw JournalErrors.tooNew(command.requiredLevel());
+        int level = shard.state().featureLevel();
+        if (level < command.requiredLevel()) {
+            throw JournalErrors.belowLevel(level, command.requiredLevel());
         }
         if (shard.journal() instanceof BudgetedJournal journal) {
             var reserved = journal.metadata().admit(shard.state(), command);

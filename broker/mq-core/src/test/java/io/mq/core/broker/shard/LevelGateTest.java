@@ -1,12 +1,17 @@
 package io.mq.core.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.mq.core.cluster.KnownLeadership;
 import io.mq.core.cluster.NodeAddresses;
+import io.mq.core.command.BarrierCommand;
 import io.mq.core.command.FeatureLevels;
+import io.mq.core.error.BrokerException;
+import io.mq.core.error.Reason;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -66,6 +71,15 @@ class LevelGateTest {
 
         assertThat(level()).isEqualTo(FeatureLevels.OLDEST_WRITTEN);
         assertThat(gate.isLagging()).isFalse();
+    }
+
+    @Test
+    void dryRunAsksForARetryInsteadOfAnUpgrade() {
+        Shards shards = new Shards(List.of(new Shard(0, shard.data(), gate)), true);
+
+        assertThatExceptionOfType(BrokerException.class)
+                .isThrownBy(() -> DryRun.check(shards, run -> run.submitToCatalog(new BarrierCommand())))
+                .returns(Reason.NOT_LEADER, BrokerException::reason);
     }
 
     private int level() {
