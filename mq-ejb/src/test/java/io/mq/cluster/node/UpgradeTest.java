@@ -119,6 +119,25 @@ class UpgradeTest {
         cluster.publish("after");
     }
 
+    @Test
+    void leaderThatSeesNoMajorityDoesNotRaiseOlderDataBeyondItsVoters() throws IOException {
+        stopWithOlderData(1);
+        cluster.setKnownLevel("n3", FeatureLevels.NEWEST);
+        for (String viewer : NODES) {
+            NODES.stream().filter(other -> !other.equals(viewer)).forEach(other -> cluster.hide(other, viewer));
+        }
+        start(NODES);
+        await().atMost(SOON)
+                .until(() -> NODES.stream()
+                        .anyMatch(nodeId ->
+                                cluster.node(nodeId).clusterNode().leadership(0).isLeading()));
+
+        cluster.setKnownLevel("n3", FeatureLevels.OLDEST_WRITTEN);
+        cluster.revealAll();
+
+        awaitReadyAt(FeatureLevels.OLDEST_WRITTEN, NODES);
+    }
+
     private void stopWithOlderData(int shards) throws IOException {
         startWithANodeOfThePreviousRelease(shards);
         cluster.stopAll();

@@ -390,14 +390,9 @@ public final class ClusterNode implements NodeMembership, Closeable {
     }
 
     @Override
-    public int levelOfPresentNodes() {
+    public int levelOfPresentNodes(int shard) {
         Peers current = startup.peers();
-        return current == null || current.unknown() > 0
-                ? 0
-                : current.present().stream()
-                        .mapToInt(NodeInfo::knownLevel)
-                        .min()
-                        .orElse(0);
+        return current == null || current.unknown() > 0 ? 0 : local.levelOfMajority(shard, current.present());
     }
 
     @Override

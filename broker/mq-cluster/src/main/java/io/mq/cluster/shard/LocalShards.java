@@ -57,6 +57,19 @@ public record LocalShards(List<ShardComponents> all) {
                 && states.values().stream().allMatch(shard -> peerIds.containsAll(shard.replicas()));
     }
 
+    /**
+     * Returns the highest feature level that all present nodes support, or 0 unless they include a majority of the shard's
+     * voters. Raft does not depend on the view, so nodes that are not in it may have elected this one.
+     */
+    public int levelOfMajority(int shard, List<NodeInfo> present) {
+        ShardStatus status = states().get(Integer.toString(shard));
+        return status != null
+                        && status.isMajority(
+                                present.stream().map(NodeInfo::peerId).toList())
+                ? present.stream().mapToInt(NodeInfo::knownLevel).min().orElseThrow()
+                : 0;
+    }
+
     /** Returns the problems with checksums and Raft snapshots. */
     public List<String> problems() {
         return all.stream()

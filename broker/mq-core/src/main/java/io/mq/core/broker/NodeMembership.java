@@ -128,8 +128,11 @@ public interface NodeMembership {
      */
     boolean isLevelSupportedByAll(int featureLevel);
 
-    /** Returns the highest feature level that all running nodes support, or 0 while one of them is unidentified. */
-    int levelOfPresentNodes();
+    /**
+     * Returns the highest feature level that all running nodes support. Returns 0 while one of them is unidentified, or while
+     * this node sees no majority of the shard's voters.
+     */
+    int levelOfPresentNodes(int shard);
 
     /**
      * Returns whether all nodes have the given master key. Returns false while a node that has a replica is

@@ -209,8 +209,8 @@ final class StorageOpener {
         if (membership.isEmpty()) {
             return platform.leadership();
         }
-        gates.add(
-                new LevelGate(shard, data, membership.get().leadership(shard), membership.get()::levelOfPresentNodes));
+        NodeMembership cluster = membership.get();
+        gates.add(new LevelGate(shard, data, cluster.leadership(shard), () -> cluster.levelOfPresentNodes(shard)));
         return gates.get(shard);
     }
 

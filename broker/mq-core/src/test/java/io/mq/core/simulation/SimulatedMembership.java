@@ -136,7 +136,7 @@ final class SimulatedMembership implements NodeMembership {
     }
 
     @Override
-    public int levelOfPresentNodes() {
+    public int levelOfPresentNodes(int shard) {
         return FeatureLevels.NEWEST;
     }
 

@@ -50,6 +50,8 @@ public final class LevelGate implements Leadership {
 
     /** Opens the gate if the shard is raised, and otherwise raises it if this node should. Must be called periodically. */
     public CompletableFuture<Void> step() {
+        // Read first: a replica that leads has replayed every earlier entry, including a raise.
+        boolean isLeading = election.isLeading();
         openIfRaised();
         if (isOpen()) {
             return CompletableFuture.completedFuture(null);
@@ -58,7 +60,7 @@ public final class LevelGate implements Leadership {
         int level = levelOfPresentNodes.getAsInt();
         // A follower may only be replaying old entries, and must not end the time for a rollback. It proposes the
         // previous release's level, because a leader of that release would wait for the upgrade delay.
-        boolean isDue = election.isLeading()
+        boolean isDue = isLeading
                 ? level >= FeatureLevels.OLDEST_WRITTEN
                 : level == FeatureLevels.OLDEST_WRITTEN
                         && election.otherLeader().isPresent();
