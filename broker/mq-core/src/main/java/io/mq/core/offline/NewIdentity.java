@@ -132,8 +132,7 @@ public final class NewIdentity {
     public void write(List<StateImage> images, Optional<SnapshotId> source) throws IOException {
         BrokerPlatform platform = context.platform();
         // A shard that has lost its checkpoint gets the others' level, or the node would write the older format until
-        // it
-        // has raised the level again.
+        // it has raised the level again.
         long level = images.stream().mapToInt(FeatureLevel::of).max().orElseThrow();
         for (int shard = 0; shard < images.size(); shard++) {
             StateImage fenced =
