@@ -34,7 +34,7 @@ import java.util.zip.CRC32C;
  * <tr><td>2</td><td>has none, although its command's receipts exist</td><td>skip it: it was refused</td></tr>
  * <tr><td>3</td><td>is in the recovered state</td><td>skip it: the state knows the log's end</td></tr>
  * <tr><td>4</td><td>is in a segment, or precedes one that is known to be stored</td><td>skip it</td></tr>
- * <tr><td>5</td><td>can only have been stored at the log's end</td><td>append it, and report that</td></tr>
+ * <tr><td>5</td><td>can only have been stored at the log's end, and cannot repeat a compacted batch</td><td>append it, and report that</td></tr>
  * <tr><td>6</td><td>is any other</td><td>report it as lost</td></tr>
  * </table>
  *
@@ -295,7 +295,11 @@ final class JournalCopies {
         boolean isCertain =
                 new Range(first, log.known().end()).without(log.missing()).isEmpty();
         for (Offer offer : newest) {
-            isCertain &= offer.isUsable && isReadable(Math.min(known.lastKey() + 1, offer.index), offer.index);
+            // A retry whose original compaction has removed would bring back old values.
+            boolean mayUndoCompaction = offer.isRefusable && log.versions().cleanedEnd() > 0;
+            isCertain &= offer.isUsable
+                    && !mayUndoCompaction
+                    && isReadable(Math.min(known.lastKey() + 1, offer.index), offer.index);
             if (isCertain) {
                 offsets.put(offer.number, next);
                 next += offer.content.count;

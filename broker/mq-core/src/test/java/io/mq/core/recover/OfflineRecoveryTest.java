@@ -454,6 +454,21 @@ class OfflineRecoveryTest {
     }
 
     @Test
+    void retryWithoutAReceiptDoesNotBringBackACompactedValue() throws IOException {
+        start();
+        openProducer();
+        produce(1, 0, "old");
+        publishFourSegments();
+        Cleanings.clean(stoppedLog(), 0, 4, offset -> offset > 0);
+        restart();
+        produce(1, 0, "old");
+        crash(Survival.NOTHING);
+        checkpoint = Optional.empty();
+
+        assertThat(recover()).contains("up to 1 more from offset 12 on").doesNotContain("copied from the journal");
+    }
+
+    @Test
     void gapBeforeTheJournalIsNotFilledWithCompactedBatches() throws IOException {
         start();
         IntStream.range(0, 7).forEach(offset -> publish("m" + offset + "-text" + "x".repeat(20_000)));
