@@ -32,13 +32,6 @@ public final class ClusterPlan {
      */
     private static final String CHECKPOINT_INTERVAL = "15s";
 
-    /**
-     * The checkpoint interval for runs that test an upgrade. It is so long that a restarted node never needs a
-     * snapshot. This avoids a bug in version 0.2.0, which may close its Raft log permanently if it fetches a snapshot
-     * while the CPU is busy.
-     */
-    private static final String UPGRADE_CHECKPOINT_INTERVAL = "10m";
-
     final Path directory;
     final int shards;
     final List<FaultKind> kinds;
@@ -199,9 +192,7 @@ public final class ClusterPlan {
     ServerOptions options() {
         return ServerOptions.in(directory)
                 .with("mq.cluster.shards", Integer.toString(shards))
-                .with(
-                        "mq.checkpoint.interval",
-                        released.isPresent() ? UPGRADE_CHECKPOINT_INTERVAL : CHECKPOINT_INTERVAL)
+                .with("mq.checkpoint.interval", CHECKPOINT_INTERVAL)
                 .with("mq.retention.interval", Workload.RETENTION_INTERVAL.toMillis() + "ms")
                 .with("mq.storage.segment-bytes", isTiered && !(workload instanceof LogWorkload) ? "64KiB" : "1MiB")
                 .with("mq.limits.message-bytes-max", "1MiB")
