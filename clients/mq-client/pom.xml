@@ -160,6 +160,10 @@
                 <includes>
                   <include>io.mq.batch</include>
                 </includes>
+                <excludes>
+                  <!-- Only the broker called it, to protect nodes before 0.5.0. -->
+                  <exclude>io.mq.batch.Record#hasExtendedFields()</exclude>
+                </excludes>
               </parameter>
             </configuration>
           </execution>
