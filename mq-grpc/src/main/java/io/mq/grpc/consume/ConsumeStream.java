@@ -411,7 +411,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
     public synchronized void onCompleted() {
         if (!hasEnded) {
             ended();
-            var unused = Subscription.afterEarlierCalls(subscriptions.values()).thenRun(this::complete);
+            var unused = Subscription.afterEarlierCalls(subscriptions.values()).thenRunAsync(this::complete, loop);
         }
     }
 

@@ -231,7 +231,7 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
     public void onCompleted() {
         finish(() -> {
             // The member must have left before the call ends, because its client may delete the group next.
-            var unused = Subscription.afterEarlierCalls(subscriptions).thenRun(this::complete);
+            var unused = Subscription.afterEarlierCalls(subscriptions).thenRunAsync(this::complete, loop);
         });
     }
 
