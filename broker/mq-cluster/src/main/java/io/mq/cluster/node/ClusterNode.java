@@ -68,7 +68,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Connects the broker to its cluster. Creates the cluster components, and passes on the events from the broker and other
+ * Connects the broker to its cluster. Creates the cluster components, and forwards the events from the broker and other
  * nodes. {@link NodeStartup} connects the node, and {@link ClusterMaintenance} makes all decisions on the
  * {@link MaintenanceThread}. Work that can block for long on the disk or on other nodes runs on separate threads.
  */

@@ -106,7 +106,7 @@ final class Testbed implements Closeable {
         Admin admin = client().admin();
         List<String> groups = GrpcDriver.all(token -> admin.listGroups(TRIAL_PREFIX, token));
         for (String group : groups) {
-            // The server may notice a closed consumer only after its close has returned.
+            // A close waits only a second for the server, which a loaded server can exceed.
             Polling.await(
                     "the members to leave",
                     () -> admin.describeGroup(group).join().members().isEmpty());

@@ -43,7 +43,7 @@ public final class GuardCommand implements Callable<Integer> {
 
     /**
      * Two JVMs of the same build can differ by a quarter for as long as they run. With this many rounds per start, a
-     * verdict needs three starts that agree.
+     * result needs three starts that agree.
      */
     private static final int ROUNDS_PER_START = 3;
 
