@@ -1,5 +1,6 @@
 package io.mq.core.backup;
 
+import io.mq.core.task.DaemonThreads;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Queue;
@@ -47,8 +48,6 @@ public final class Transfers {
     }
 
     private static void startThread(Runnable worker) {
-        Thread thread = new Thread(worker, "mq-snapshot-transfer");
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.named("mq-snapshot-transfer").newThread(worker).start();
     }
 }
