@@ -94,12 +94,12 @@ public class GroupsResource extends SessionResource {
             // The first description refuses a hidden or unknown group. The sample then updates a filtered group's lag.
             GroupDescription before = session.groups().describe(group);
             return responder.of(
-                    session.watch().sample(),
+                    session.watch().sampleOfGroup(group),
                     sample -> GroupDetails.of(
                             before.settings().filter().isEmpty()
                                     ? before
                                     : session.groups().describe(group),
-                            sample.findGroup(group),
+                            sample,
                             session.watch()::isCompacted));
         });
     }

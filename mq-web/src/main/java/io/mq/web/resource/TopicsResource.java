@@ -110,10 +110,10 @@ public class TopicsResource extends SessionResource {
         return barrier.readAsync(() -> {
             TopicDescription description = session.topics().describe(topic);
             return responder.of(
-                    session.watch().sample(),
-                    sample -> TopicDetails.of(
+                    session.watch().rateOf(description.topic()),
+                    rate -> TopicDetails.of(
                             description,
-                            Optional.of(sample.rateOf(description.topic())),
+                            Optional.of(rate),
                             session.topics().absentGroups(description.topic()),
                             Optional.empty()));
         });

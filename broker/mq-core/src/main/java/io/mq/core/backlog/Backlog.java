@@ -285,6 +285,11 @@ public final class Backlog {
                 new BacklogSummary.Early(slots.countEarly(Status.READY), slots.countEarly(Status.BLOCKED), openEarly));
     }
 
+    /** Returns the time before which no summary {@linkplain BacklogSummary#isDue is due}, unless the backlog changes. */
+    public synchronized long nextDue() {
+        return job.isRunning() ? Long.MIN_VALUE : slots.nextDue();
+    }
+
     public synchronized boolean hasKeys() {
         return order.hasKeys();
     }

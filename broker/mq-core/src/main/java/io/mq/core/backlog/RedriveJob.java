@@ -149,7 +149,11 @@ final class RedriveJob {
     }
 
     long allowance(long now) {
-        return state == State.RUNNING ? unusedNanos(now) / intervalNanos : 0;
+        return isRunning() ? unusedNanos(now) / intervalNanos : 0;
+    }
+
+    boolean isRunning() {
+        return state == State.RUNNING;
     }
 
     /**

@@ -317,6 +317,10 @@ final class Slots {
         }
     }
 
+    long nextDue() {
+        return nextDue;
+    }
+
     boolean mayBeDue(long now) {
         return nextDue <= now;
     }

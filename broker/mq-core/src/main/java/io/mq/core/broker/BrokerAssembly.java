@@ -177,10 +177,7 @@ final class BrokerAssembly {
     /** Lets consumers follow the shards' state and leaders, and hands the shards to the cluster. */
     private void connectShards() throws IOException {
         for (StateChangeRelay relay : storage.relays()) {
-            relay.connect(
-                    shards.state(),
-                    consuming.subscriptions(),
-                    consuming.queues().dispatchers());
+            relay.connect(shards.state(), consuming.subscriptions(), consuming.queues());
         }
         if (membership.isPresent()) {
             membership.get().opened(shards.all().stream().map(Shard::data).toList());

@@ -7,7 +7,9 @@ import io.mq.core.error.BrokerException;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.topic.Topic;
+import io.mq.core.queue.Queues;
 import io.mq.core.queue.lease.Dispatchers;
+import io.mq.core.queue.maintenance.QueueAgenda;
 import io.mq.core.state.StateView;
 import io.mq.core.state.part.StateListener;
 import io.mq.core.storage.SegmentLog;
@@ -32,6 +34,7 @@ final class StateChangeRelay implements StateListener {
 
     private volatile Subscriptions subscriptions;
     private volatile Dispatchers dispatchers;
+    private volatile QueueAgenda agenda;
 
     /** @param isCatalog whether this relay belongs to the catalog shard */
     StateChangeRelay(boolean isCatalog, TrafficCounters counters, Keyring keyring, Executor maintenance) {
@@ -45,8 +48,9 @@ final class StateChangeRelay implements StateListener {
      * Sets the receivers of the events. Must be called after all shards are open and before any of them applies a new
      * command.
      */
-    void connect(StateView all, Subscriptions readers, Dispatchers queueDispatchers) {
-        dispatchers = queueDispatchers;
+    void connect(StateView all, Subscriptions readers, Queues queues) {
+        dispatchers = queues.dispatchers();
+        agenda = queues.maintenance().agenda();
         state = all;
         subscriptions = readers;
     }
@@ -55,16 +59,19 @@ final class StateChangeRelay implements StateListener {
     public void advanced(PartitionId partition, long end) {
         subscriptions.advanced(partition);
         dispatchers.advanced(partition);
+        agenda.changed(partition);
     }
 
     @Override
     public void queueChanged(QueueId queue) {
         dispatchers.changed(queue);
+        agenda.changed(queue);
     }
 
     @Override
     public void topicChanged(Topic topic) {
         state.topic(topic.id()).ifPresent(subscriptions::topicChanged);
+        agenda.changed(topic);
     }
 
     @Override
@@ -98,6 +105,7 @@ final class StateChangeRelay implements StateListener {
     @Override
     public void groupMoved(String group, PartitionId partition, long offset) {
         subscriptions.groupMoved(group, partition, offset);
+        queueChanged(new QueueId(group, partition));
     }
 
     @Override

@@ -57,7 +57,7 @@ public record GroupSample(
     }
 
     /** Returns a copy that contains only the topics that the caller is allowed to see. */
-    GroupSample restrictedTo(Predicate<String> seesTopic) {
+    public GroupSample restrictedTo(Predicate<String> seesTopic) {
         List<String> all = topics();
         List<String> seen = all.stream().filter(seesTopic).toList();
         return only(seesTopic, seen.equals(all) ? presence.problems() : GroupProblems.about(seen, presence.problems()));

@@ -65,10 +65,6 @@ public record Sample(
                 .toList();
     }
 
-    public Optional<GroupSample> findGroup(String name) {
-        return groups.stream().filter(group -> group.name().equals(name)).findAny();
-    }
-
     /** Returns the group totals for the given topics, by topic name. Topics without groups are omitted. */
     public Map<String, Readers> readersOf(Set<String> names) {
         Map<String, Readers> readers = new HashMap<>();

@@ -1,6 +1,7 @@
 package io.mq.core.overview;
 
 import io.mq.core.error.BrokerException;
+import io.mq.core.message.topic.Topic;
 import io.mq.core.overview.Gauges.GroupReading;
 import io.mq.core.overview.Gauges.PartitionReading;
 import java.time.Duration;
@@ -10,11 +11,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Samples the broker's statistics once per {@link Timeline} step, and on demand between steps.
@@ -73,7 +77,12 @@ public final class Sampler {
 
     private CachedSample last;
 
-    private record CachedSample(Sample sample, Counts counts, Set<String> groupNames, long goodUntilNanos) {}
+    private record CachedSample(
+            Sample sample,
+            Counts counts,
+            Set<String> groupNames,
+            Map<String, GroupSample> groups,
+            long goodUntilNanos) {}
 
     /** @param executor a single-threaded executor whose thread is never interrupted */
     public Sampler(String nodeId, Gauges gauges, Executor executor, InstantSource clock, LongSupplier nanoClock) {
@@ -96,23 +105,43 @@ public final class Sampler {
      * up to 10 s old, but it always lists the groups that exist now.
      */
     public CompletableFuture<Sample> current() {
+        return read(() -> {
+            if (gauges.topicCount() != last.sample.topics().size()
+                    || !gauges.groupNames().equals(last.groupNames)) {
+                take(false);
+            }
+            return last.sample;
+        });
+    }
+
+    /** Returns one group's part of {@link #current}, at a cost that does not depend on the other groups. */
+    public CompletableFuture<Optional<GroupSample>> ofGroup(String name) {
+        return read(() -> Optional.ofNullable(last.groups.get(name))
+                .or(() ->
+                        gauges.groups(Set.of(name)).stream().map(this::sampleOf).findAny()));
+    }
+
+    /** Like {@link #ofGroup}, for a topic's message rates. */
+    public CompletableFuture<Traffic> rateOf(Topic topic) {
+        return read(() -> last.sample.rateOf(topic));
+    }
+
+    /** Replaces the cached sample if it is too old, and then runs the reading on the executor's thread. */
+    private <T> CompletableFuture<T> read(Supplier<T> reading) {
         long askedNanos = nanoClock.getAsLong();
         try {
-            return CompletableFuture.supplyAsync(() -> sampleFor(askedNanos), executor);
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        if (last == null || askedNanos - last.goodUntilNanos >= 0) {
+                            take(last == null);
+                        }
+                        return reading.get();
+                    },
+                    executor);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
                     BrokerException.shuttingDown("retry on another node or after the restart"));
         }
-    }
-
-    private Sample sampleFor(long askedNanos) {
-        if (last == null
-                || askedNanos - last.goodUntilNanos >= 0
-                || gauges.topicCount() != last.sample.topics().size()
-                || !gauges.groupNames().equals(last.groupNames)) {
-            take(last == null);
-        }
-        return last.sample;
     }
 
     /**
@@ -151,7 +180,9 @@ public final class Sampler {
                 groups.stream().map(this::sampleOf).toList(),
                 gathered.nodes(),
                 gathered.shards());
-        last = new CachedSample(sample, counts, names, nanos + reuseNanos(sample));
+        Map<String, GroupSample> byName =
+                sample.groups().stream().collect(Collectors.toMap(GroupSample::name, group -> group));
+        last = new CachedSample(sample, counts, names, byName, nanos + reuseNanos(sample));
     }
 
     private static long reuseNanos(Sample sample) {

@@ -3,14 +3,18 @@ package io.mq.core.session;
 import io.mq.core.access.Resource.Kind;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.topic.TopicDescription;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.overview.GroupSample;
 import io.mq.core.overview.Sample;
 import io.mq.core.overview.Timeline;
+import io.mq.core.overview.Traffic;
 import io.mq.core.search.Direction;
 import io.mq.core.search.Findings;
 import io.mq.core.search.Query;
 import io.mq.core.search.Window;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -38,6 +42,23 @@ public final class WatchSession {
                         topic -> authorizer.sees(Kind.TOPIC, topic),
                         group -> authorizer.sees(Kind.GROUP, group),
                         session.cluster().isVisible()));
+    }
+
+    /** Like {@link #sample}, for one group. */
+    public CompletableFuture<Optional<GroupSample>> sampleOfGroup(String name) {
+        authorizer.requireUser();
+        return broker.sampler()
+                .ofGroup(name)
+                .thenApply(group -> group.filter(found -> authorizer.sees(Kind.GROUP, name))
+                        .map(found -> found.restrictedTo(topic -> authorizer.sees(Kind.TOPIC, topic))));
+    }
+
+    /** Like {@link #sample}, for the message rates of one topic. */
+    public CompletableFuture<Traffic> rateOf(Topic topic) {
+        authorizer.requireUser();
+        return broker.sampler()
+                .rateOf(topic)
+                .thenApply(rate -> authorizer.sees(Kind.TOPIC, topic.name()) ? rate : Traffic.NONE);
     }
 
     /** Returns the combined traffic history of all topics that are visible to the caller. */

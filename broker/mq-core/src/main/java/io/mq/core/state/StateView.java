@@ -45,6 +45,12 @@ public final class StateView {
     /** All shards, including shard 0. */
     private final List<ShardState> shards;
 
+    /**
+     * By how much the additions of groups exceeded their number at the last count. A group is added to each shard that
+     * stores it, and may be deleted. Guarded by {@code this}.
+     */
+    private long surplusAdditions;
+
     public StateView(List<ShardState> shards) {
         this.shards = List.copyOf(shards);
         this.catalog = shards.get(0).catalog();
@@ -207,13 +213,28 @@ public final class StateView {
                 || shards.stream().anyMatch(shard -> shard.offsets().contains(group));
     }
 
-    /**
-     * Returns an upper bound on the number of groups. A group is counted once if it has settings, and once more for
-     * each shard in which it has offsets.
-     */
-    public int groupCount() {
-        return records.configured().size()
-                + shards.stream().mapToInt(shard -> shard.offsets().size()).sum();
+    /** Returns whether there are fewer groups than a limit. Counts them only if the additions may have reached it. */
+    public synchronized boolean hasFewerGroupsThan(long limit) {
+        long added = records.countAdded()
+                + shards.stream()
+                        .mapToLong(shard -> shard.offsets().countAdded())
+                        .sum();
+        if (added - surplusAdditions >= limit) {
+            surplusAdditions = added - groups().size();
+        }
+        return added - surplusAdditions < limit;
+    }
+
+    /** Returns whether a group has offsets in a topic. */
+    public boolean reads(String group, int topicId) {
+        return shards.stream().anyMatch(shard -> shard.offsets().readers().reads(group, topicId));
+    }
+
+    /** Returns the sorted names of the groups that have offsets in a topic. */
+    public Set<String> groupsOf(int topicId) {
+        Set<String> names = new TreeSet<>();
+        shards.forEach(shard -> names.addAll(shard.offsets().readers().of(topicId)));
+        return names;
     }
 
     public GroupSettings settings(String group) {
@@ -275,6 +296,13 @@ public final class StateView {
 
     public List<String> queueGroups() {
         return records.configured().stream()
+                .filter(group -> settings(group).isQueue())
+                .toList();
+    }
+
+    /** Returns the queue groups that have offsets in a topic. */
+    public List<String> queueGroupsOf(int topicId) {
+        return groupsOf(topicId).stream()
                 .filter(group -> settings(group).isQueue())
                 .toList();
     }

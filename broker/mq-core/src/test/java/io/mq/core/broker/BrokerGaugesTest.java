@@ -37,7 +37,7 @@ class BrokerGaugesTest {
     }
 
     private GroupSample sampled() {
-        return broker.sampler().current().join().findGroup("g").orElseThrow();
+        return broker.sampler().ofGroup("g").join().orElseThrow();
     }
 
     @ParameterizedTest

@@ -32,6 +32,7 @@ class SamplerTest {
     private Traffic own = Traffic.NONE;
     private Map<String, NodeReport> reports = Map.of();
     private long seconds;
+    private int listings;
     private DeliveryLimits limits = DeliveryLimits.NONE;
     private final Sampler sampler = new Sampler(
             "n1",
@@ -53,6 +54,7 @@ class SamplerTest {
 
         @Override
         public Set<String> groupNames() {
+            listings++;
             return new TreeSet<>(lags.keySet());
         }
 
@@ -178,7 +180,20 @@ class SamplerTest {
         assertThat(sampleAfter(2)).isSameAs(first);
         assertThat(sampleAfter(8)).isNotSameAs(first);
         setLag("new", 1, 1);
-        assertThat(sampleAfter(0).findGroup("new")).isPresent();
+        assertThat(sampleAfter(0).groups()).extracting(GroupSample::name).contains("new");
+    }
+
+    @Test
+    void oneGroupOrTopicIsDescribedWithoutListingAllGroups() {
+        IntStream.range(0, 2_000).forEach(i -> setLag("g" + i, 1, 1));
+        sampleAfter(0);
+        setLag("new", 1, 1);
+        listings = 0;
+
+        assertThat(sampler.ofGroup("g7").join()).map(GroupSample::name).contains("g7");
+        assertThat(sampler.ofGroup("new").join()).map(GroupSample::name).contains("new");
+        assertThat(sampler.rateOf(TOPIC).join()).isEqualTo(Traffic.NONE);
+        assertThat(listings).isZero();
     }
 
     @Test

@@ -7,15 +7,21 @@ import static org.awaitility.Awaitility.await;
 import com.sun.management.ThreadMXBean;
 import io.mq.batch.RecordBatch;
 import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Footprint;
+import io.mq.core.backlog.Status;
 import io.mq.core.memory.MemoryAccount;
 import io.mq.core.memory.Share;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.topic.Topic;
+import io.mq.core.queue.maintenance.QueueMaintenance;
+import io.mq.core.queue.settle.Settlement;
+import io.mq.core.queue.settle.Settlement.Action;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.state.queue.PageKey;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -83,6 +89,57 @@ class ManyQueuesTest extends QueueFixture {
         publishToEachPartition();
 
         await().until(() -> storedBacklogs() == (long) GROUPS.size() * PARTITIONS);
+    }
+
+    private long visitsOfOnePass() {
+        QueueMaintenance maintenance = queues().maintenance();
+        // The lock keeps out the broker's own passes.
+        synchronized (maintenance) {
+            long before = maintenance.visits();
+            maintenance.step();
+            return maintenance.visits() - before;
+        }
+    }
+
+    @Test
+    void passVisitsFewIdleQueuesButEveryOneWhoseDelayHasEnded() {
+        allQueuesReadAheadWhileMemoryIsAvailable();
+        Topic topic = queues().state().requireTopic(WIDE);
+        for (String group : GROUPS) {
+            queues().settle(
+                            WIDE,
+                            group,
+                            List.of(new Settlement(
+                                    receive(WIDE, group, 1).get(0).token(),
+                                    Action.NACK,
+                                    Optional.of(Duration.ofHours(1)),
+                                    "")))
+                    .join();
+        }
+        await().until(() -> visitsOfOnePass() < GROUPS.size() * PARTITIONS / 4);
+
+        fixture.passTime(Duration.ofHours(1));
+        visitsOfOnePass();
+        await().until(queues().maintenance()::isIdle);
+
+        assertThat(GROUPS.stream().flatMap(group -> queues().state().backlogs(group, topic).stream()))
+                .allMatch(backlog -> backlog.count(Status.READY) == 1);
+    }
+
+    @Test
+    void footprintTotalFollowsChangesAndDeletions() {
+        allQueuesReadAheadWhileMemoryIsAvailable();
+        Topic topic = queues().state().requireTopic(WIDE);
+        settle(WIDE, "g0", receive(WIDE, "g0", 10), Action.ACK);
+
+        assertThat(queues().state().backlogFootprint())
+                .isEqualTo(GROUPS.stream()
+                        .flatMap(group -> queues().state().backlogs(group, topic).stream())
+                        .map(Backlog::footprint)
+                        .reduce(Footprint.NONE, Footprint::plus));
+
+        fixture.deleteWithoutPreparation(WIDE);
+        assertThat(queues().state().backlogFootprint()).isEqualTo(Footprint.NONE);
     }
 
     @Test

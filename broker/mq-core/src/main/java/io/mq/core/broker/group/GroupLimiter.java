@@ -80,9 +80,7 @@ public final class GroupLimiter {
      */
     void requireCapacityFor(String group) {
         activity.used(group);
-        // groupCount() is cheap, but counts a group once for each shard that stores it, so it may be too high. Compute
-        // the exact count only if this estimate reaches the limit.
-        if (state.hasGroup(group) || state.groupCount() < limits.groupsMax()) {
+        if (state.hasGroup(group) || state.hasFewerGroupsThan(limits.groupsMax())) {
             return;
         }
         requireCapacityBeside(state.groups());

@@ -115,7 +115,7 @@ public final class GroupStarter implements GroupStarts {
                 .collect(Collectors.toMap(topic::partition, partition -> 0L));
         List<String> groups = offsets.isEmpty()
                 ? List.of()
-                : shards.state().groups().stream()
+                : shards.state().groupsOf(topic.id()).stream()
                         .filter(group -> readsAsLog(group, topic))
                         .toList();
         // The sequencer may block, so it must not be called on the journal's thread.
@@ -142,8 +142,7 @@ public final class GroupStarter implements GroupStarts {
     }
 
     private boolean readsAsLog(String group, Topic topic) {
-        return !shards.state().settings(group).isQueue()
-                && shards.state().topicsOf(group).stream().anyMatch(read -> read.id() == topic.id());
+        return !shards.state().settings(group).isQueue() && shards.state().reads(group, topic.id());
     }
 
     /** Returns the numbers of the topic's partitions that are not in the given set. */

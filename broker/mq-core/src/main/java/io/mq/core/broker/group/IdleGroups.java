@@ -258,7 +258,7 @@ public final class IdleGroups {
         if (!GroupProtection.keepsMessagesFor(topic, true)) {
             return List.of();
         }
-        return idleGroups()
+        return state.groupsOf(topic.id()).stream()
                 .flatMap(group -> findAbsent(group, topic).stream())
                 .sorted(Comparator.comparingLong(AbsentGroup::messages)
                         .reversed()
@@ -268,8 +268,7 @@ public final class IdleGroups {
 
     private Optional<AbsentGroup> findAbsent(String group, Topic topic) {
         if (!GroupProtection.keepsMessagesFor(topic, state.settings(group).isQueue())
-                || shards.all().stream()
-                        .noneMatch(shard -> shard.state().offsets().readers().reads(group, topic.id()))) {
+                || !state.reads(group, topic.id())) {
             return Optional.empty();
         }
         return activity.idleTime(group)

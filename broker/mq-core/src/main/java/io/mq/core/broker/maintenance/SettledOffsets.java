@@ -14,9 +14,8 @@ import io.mq.core.state.StateView;
 import io.mq.core.state.group.GroupOffset;
 import io.mq.core.storage.SegmentLog;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -28,10 +27,6 @@ final class SettledOffsets {
     private final StateView state;
     private final LagScanner scanner;
 
-    /** The groups that have an offset in any partition of a topic, by topic id. Null until first needed. */
-    private Map<Integer, List<String>> groupsByTopic;
-
-    /** Creates an instance for one retention check. The state machine protects the groups that appear during it. */
     SettledOffsets(Shards shards, LagScanner scanner) {
         this.shards = shards;
         this.state = shards.state();
@@ -100,7 +95,7 @@ final class SettledOffsets {
                 || awaitsKafkaGroup(partition)) {
             return 0;
         }
-        List<String> groups = groupsOf(topic);
+        Set<String> groups = state.groupsOf(topic.id());
         if (config.get(TopicSetting.KEEP_UNSETTLED).orElse(false)
                 && groups.stream().noneMatch(group -> state.settings(group).isQueue())) {
             return 0;
@@ -120,18 +115,5 @@ final class SettledOffsets {
                 .flatMap(topic -> shards.all().stream()
                         .flatMap(shard -> shard.state().assignedTopics().groupsOf(topic.name())))
                 .anyMatch(group -> state.offset(group, partition).isEmpty());
-    }
-
-    private List<String> groupsOf(Topic topic) {
-        if (groupsByTopic == null) {
-            groupsByTopic = new HashMap<>();
-            for (String group : state.groups()) {
-                state.topicsOf(group)
-                        .forEach(read -> groupsByTopic
-                                .computeIfAbsent(read.id(), id -> new ArrayList<>())
-                                .add(group));
-            }
-        }
-        return groupsByTopic.getOrDefault(topic.id(), List.of());
     }
 }

@@ -131,7 +131,7 @@ public final class MetadataSizes {
     /** Returns the memory needed for a new partition, including an offset for every group that reads the topic. */
     long ofNewPartition(Topic topic) {
         return PARTITION_BYTES
-                + state.groups().stream()
+                + state.groupsOf(topic.id()).stream()
                         .filter(group -> state.offset(group, topic.partition(0)).isPresent())
                         .mapToLong(group -> GroupOffsets.heapBytes(group, ""))
                         .sum();

@@ -76,7 +76,7 @@ public final class Planner {
             List<Effect> effects = new ArrayList<>();
             for (TopicDescription description : descriptions) {
                 Topic topic = description.topic();
-                readersOf(state, topic).forEach(group -> addAll(group, topic, scan, losses));
+                state.groupsOf(topic.id()).forEach(group -> addAll(group, topic, scan, losses));
                 int schedules = shards.catalog().state().schedules().of(topic).size();
                 effects.addAll(List.of(
                         new Effect(Kind.TOPIC, 1, "Deletes topic '%s'.".formatted(topic.name())),
@@ -257,12 +257,5 @@ public final class Planner {
                 losses.add(backlog.id().group(), backlog.purge().lossByTrim(id, before));
             }
         }
-    }
-
-    static List<String> readersOf(StateView state, Topic topic) {
-        return state.groups().stream()
-                .filter(group -> state.offsets(group)
-                        .anyMatch(offset -> offset.partition().topicId() == topic.id()))
-                .toList();
     }
 }

@@ -62,7 +62,7 @@ final class SettingEffects {
         this.before = inherited.with(topic.config());
         this.after = inherited.with(altered.config());
         this.now = now;
-        this.groups = Planner.readersOf(state, topic);
+        this.groups = List.copyOf(state.groupsOf(topic.id()));
         this.losses = new GroupLosses(state);
     }
 

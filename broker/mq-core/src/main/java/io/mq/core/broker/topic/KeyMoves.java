@@ -130,9 +130,7 @@ public final class KeyMoves {
     }
 
     private CompletableFuture<Void> requireProcessed(Topic topic) {
-        List<String> groups = state.groups().stream()
-                .filter(group -> state.topicsOf(group).stream().anyMatch(read -> read.id() == topic.id()))
-                .toList();
+        List<String> groups = List.copyOf(state.groupsOf(topic.id()));
         // The error names no group, because the caller may not have permission to see it.
         String problem = groups.isEmpty()
                 ? "has messages with keys that no group has processed yet, and more partitions would let newer ones overtake them; let a group process them, trim the topic, or "

@@ -73,17 +73,9 @@ public record RetentionRule(
      * reads the topic but has no offset in this partition yet.
      */
     private long firstUnsettled(Topic topic, PartitionId id) {
-        return state.queueGroups().stream()
-                .flatMap(group -> state
-                        .offset(group, id)
-                        .map(GroupOffset::offset)
-                        .or(() -> Optional.of(0L).filter(all -> reads(group, topic)))
-                        .stream())
+        return state.queueGroupsOf(topic.id()).stream()
+                .map(group -> state.offset(group, id).map(GroupOffset::offset).orElse(0L))
                 .min(Comparator.naturalOrder())
                 .orElse(0L);
-    }
-
-    private boolean reads(String group, Topic topic) {
-        return state.offsets(group).anyMatch(offset -> offset.partition().topicId() == topic.id());
     }
 }

@@ -87,7 +87,7 @@ public final class KeptMessages {
      */
     private NavigableMap<Long, List<Backlog>> holders(long fromInclusive, long toExclusive) {
         NavigableMap<Long, List<Backlog>> holders = new TreeMap<>();
-        for (String group : context.state().queueGroups()) {
+        for (String group : context.state().queueGroupsOf(topic.id())) {
             context.state()
                     .backlog(group, topic, partition.partition())
                     .ifPresent(backlog -> offsets(backlog, fromInclusive).stream()

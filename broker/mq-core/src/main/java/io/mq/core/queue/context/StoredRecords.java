@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -48,7 +49,12 @@ public final class StoredRecords {
     public static final Record DAMAGED =
             new Record(Optional.empty(), ByteBuffer.allocate(0), List.of(new Record.Header("mq.damaged", "true")));
 
+    /** The most that one read takes, unless a single batch is larger. */
     private static final int READ_BYTES = 32 << 10;
+
+    /** A read may continue another although this many lie between them, which other threads have made. */
+    private static final int INTERLEAVED_LOADS_MAX = 16;
+
     private static final long CACHED_BYTES_MAX = 4 << 20;
 
     /** The heap overhead of one cached batch. */
@@ -57,6 +63,7 @@ public final class StoredRecords {
     private final StateView state;
     private final DeliveryContext context;
     private final DamagedRecords damaged;
+    private final AtomicLong loads = new AtomicLong();
 
     /** The most recently used batch, or null. */
     private volatile Batch recent;
@@ -84,8 +91,17 @@ public final class StoredRecords {
         }
     }
 
+    /** A read from a log, numbered in the order of all reads. */
+    private record Load(long number, int bytes) {}
+
     private record Batch(
-            Place first, int count, int uncompressedSize, long appendedAt, BatchRecords records, long heapBytes) {
+            Place first,
+            int count,
+            int uncompressedSize,
+            long appendedAt,
+            BatchRecords records,
+            Load load,
+            long heapBytes) {
         boolean has(Place place) {
             return first.log().equals(place.log())
                     && first.offset() <= place.offset()
@@ -268,7 +284,7 @@ public final class StoredRecords {
             damaged.add(place, lost.get().endOffset(), lost.get().maxTimeMillis(), failure, repairs);
             return ReadResult.Damaged.reported(failure);
         }
-        ReadResult<LogSlice> read = context.readers().lookUp(state, place, READ_BYTES, StoredRecords::notHere);
+        ReadResult<LogSlice> read = context.readers().lookUp(state, place, readBytesAt(place), StoredRecords::notHere);
         if (read instanceof ReadResult.Damaged<LogSlice> damage) {
             long appendedAt = log.times().findAppendTime(place.offset()).orElseGet(log::maxTimeMillis);
             damaged.add(place, log.damage().skip(place.offset()), appendedAt, damage.report(), repairs);
@@ -276,6 +292,15 @@ public final class StoredRecords {
             damaged.remove(place);
         }
         return read.map(slice -> cacheBatches(topic, place.log(), slice));
+    }
+
+    /** Doubles the size of each read that continues another. A reader that jumps gets only the batch that it needs. */
+    private int readBytesAt(Place place) {
+        return lookUp(new Place(place.log(), place.offset() - 1))
+                .map(Batch::load)
+                .filter(before -> loads.get() - before.number < INTERLEAVED_LOADS_MAX)
+                .map(before -> (int) Math.min(READ_BYTES, 2L * before.bytes))
+                .orElse(1);
     }
 
     private static Optional<TieredSegment> findLostObject(SegmentLog log, Place place) {
@@ -292,6 +317,7 @@ public final class StoredRecords {
      */
     private Batch cacheBatches(Topic topic, PartitionId log, LogSlice slice) {
         List<Batch> batches = new ArrayList<>();
+        Load load = new Load(loads.incrementAndGet(), slice.sizeInBytes());
         long decompressedBytes = 0;
         for (RecordBatch batch : slice.batches()) {
             decompressedBytes += batch.uncompressedSize();
@@ -309,6 +335,7 @@ public final class StoredRecords {
                     batch.uncompressedSize(),
                     batch.appendTimeMillis(),
                     BatchRecords.of(topic, log.main(), batch),
+                    load,
                     heapBytes));
         }
         batches.forEach(this::addToCache);

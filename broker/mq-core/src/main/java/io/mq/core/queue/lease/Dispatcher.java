@@ -7,20 +7,20 @@ import io.mq.core.backlog.UnreadBatches;
 import io.mq.core.command.queue.SettleCommand.MessageSettlement;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Failures;
+import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.group.GroupSettings;
 import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.lease.Member.MemberCredit;
+import io.mq.core.queue.lease.OfferFinder.Coverage;
 import io.mq.core.queue.lease.Offers.Offer;
 import io.mq.core.queue.scan.QueueScans;
 import io.mq.core.storage.cache.SegmentNotCachedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +48,9 @@ public final class Dispatcher {
     /** How long a lease command in flight may keep the less urgent messages of other partitions waiting. */
     private static final long URGENT_WAIT_NANOS = Duration.ofMillis(500).toNanos();
 
+    /** How many more offers than members a round looks for, since an offer may suit no member. */
+    private static final int SPARE_OFFERS = 16;
+
     private final QueueContext context;
     private final Throttles throttles;
     private final QueueScans scans;
@@ -58,10 +61,7 @@ public final class Dispatcher {
     /** The members, ordered so that the one that has waited longest comes first. */
     private final Set<Member> members = new LinkedHashSet<>();
 
-    private final Map<Integer, PartitionSource> sources = new HashMap<>();
-
-    /** The backlogs with busy keys, as the current step found them. */
-    private final Map<Backlog, BacklogSummary> toBypass = new LinkedHashMap<>();
+    private final OfferFinder finder;
 
     private volatile Topic topic;
     private int firstPartition;
@@ -80,6 +80,9 @@ public final class Dispatcher {
 
     /** Whether the last step found so few unread messages that a new one could be leased with its append. */
     private volatile boolean awaitsAppends;
+
+    /** Whether the last step found no message, and no member that waits for a timeout. */
+    private volatile boolean isResting;
 
     private volatile int lastLeasedPartition;
     private final AtomicLong reviewsSinceLease = new AtomicLong();
@@ -102,6 +105,7 @@ public final class Dispatcher {
         this.onLeft = onLeft;
         this.firstPartition = context.random().nextInt(topic.partitions());
         this.serialExecutor = new SerialQueueExecutor(this::schedule, this::step);
+        this.finder = new OfferFinder(context, scans, group, this::newSource);
     }
 
     void add(Member member) {
@@ -134,7 +138,7 @@ public final class Dispatcher {
             selective -= member.request.selection().isPlain() ? 0 : 1;
             prefetching -= member.hasPrefetch() ? 1 : 0;
             member.leases.abandonAll();
-            sources.values().forEach(source -> source.planner.remove(member));
+            finder.sources().forEach(source -> source.planner.remove(member));
             if (members.isEmpty()) {
                 throttles.find(group).ifPresent(throttle -> throttle.leave(this));
             }
@@ -159,8 +163,26 @@ public final class Dispatcher {
         serialExecutor.wake();
     }
 
-    void review() {
+    /** Wakes the dispatcher after a partition's log or backlog has changed. */
+    void changed(PartitionId partition) {
+        if (!partition.isSide()) {
+            finder.changed(partition.partition());
+        }
+        wake();
+    }
+
+    /** Starts a review interval, and returns whether the dispatcher has woken to examine all partitions and members. */
+    boolean review(boolean evenIfResting) {
         reviewsSinceLease.incrementAndGet();
+        boolean isDue = evenIfResting || !isResting;
+        if (isDue) {
+            examineAll();
+        }
+        return isDue;
+    }
+
+    private void examineAll() {
+        finder.requestFullRound();
         wake();
     }
 
@@ -182,6 +204,12 @@ public final class Dispatcher {
         return serialExecutor.nextStep();
     }
 
+    /** Like {@link #nextStep()}, after an append to a partition has been submitted. */
+    CompletableFuture<Void> nextStep(PartitionId partition) {
+        finder.changed(partition.partition());
+        return nextStep();
+    }
+
     void holdUntil(CompletableFuture<?> endOfRead) {
         if (isBehind()) {
             return;
@@ -199,8 +227,9 @@ public final class Dispatcher {
     }
 
     private void anticipate(QueueId queue, List<MessageSettlement> settlements, CompletableFuture<?> result) {
-        PartitionSource source = sources.get(queue.partition().partition());
+        PartitionSource source = finder.findSource(queue).orElse(null);
         if (source != null && !result.isDone()) {
+            finder.changed(queue.partition().partition());
             source.backlog()
                     .filter(backlog -> prefetching > 0 || backlog.count(Status.BLOCKED) > 0)
                     .ifPresent(backlog -> {
@@ -212,7 +241,7 @@ public final class Dispatcher {
 
     /** Must be called on {@link #serialExecutor}. */
     int countAcksInFlight(Backlog backlog, long memberId) {
-        return sourceOf(backlog.id()).pipeline.acks.count(backlog, memberId);
+        return finder.sourceOf(backlog.id()).pipeline.acks.count(backlog, memberId);
     }
 
     /** Returns whether a stream with this consumer id is a member. Must be called on {@link #serialExecutor}. */
@@ -230,17 +259,9 @@ public final class Dispatcher {
         }
     }
 
-    private Optional<SegmentNotCachedException> findMiss() {
-        for (PartitionSource source : sources.values()) {
-            if (source.download != null) {
-                return Optional.of(source.download.miss());
-            }
-        }
-        return Optional.empty();
-    }
-
     private void step() {
         isSearching = false;
+        isResting = false;
         Optional<Topic> present = context.state().topic(topic.id());
         if (present.isEmpty()) {
             // The topic is gone from this node, so there is nothing to dispatch. Dispatchers.end will end the members
@@ -252,7 +273,7 @@ public final class Dispatcher {
             members.forEach(Member::beginStep);
             GroupSettings settings = context.state().requireQueue(group);
             Predicate<Member> mayComeSoon = serveRepeatedly(settings);
-            Optional<SegmentNotCachedException> miss = findMiss();
+            Optional<SegmentNotCachedException> miss = finder.findMiss();
             members.stream()
                     .filter(member -> !member.hasLeaseUnderWay() && !member.idle(topic, mayComeSoon.test(member), miss))
                     .toList()
@@ -265,7 +286,7 @@ public final class Dispatcher {
     private Predicate<Member> serveRepeatedly(GroupSettings settings) {
         for (int round = 1; ; round++) {
             mayLeaseMore = false;
-            toBypass.clear();
+            finder.toBypass().clear();
             Predicate<Member> mayComeSoon = serve(settings);
             if (!mayLeaseMore || isSearching || round == LeasePipeline.DEPTH) {
                 return mayComeSoon;
@@ -285,14 +306,15 @@ public final class Dispatcher {
                 context,
                 selective > 0,
                 !isPaused && throttle.isEmpty() && !context.memory().isShort());
-        if (!isPaused) {
-            findOffers(found, settings.retries());
-        }
+        Coverage coverage = isPaused ? Coverage.COMPLETE : findOffers(found, settings.retries());
+        isResting = coverage == Coverage.EMPTY && members.stream().allMatch(Member::isResting);
+        Map<Backlog, BacklogSummary> toBypass = finder.toBypass();
+        boolean hasUnserved = false;
         List<Offer> offers = found.inServingOrder();
         awaitsAppends = found.mayPipeline() && offers.stream().allMatch(this::isNearEnd);
         try (Permits permits = new Permits(throttle, this)) {
             if (offers.stream().anyMatch(Offer::isOpen)) {
-                lease(offers, found.mayPipeline(), settings, permits);
+                hasUnserved = !lease(offers, found.mayPipeline(), settings, permits);
             }
             if (permits.left() == 0) {
                 // The next free permit may belong to a key that only a scan can find.
@@ -300,6 +322,10 @@ public final class Dispatcher {
                 boolean mayComeSoon = !permits.isExhausted();
                 return member -> mayComeSoon;
             }
+        }
+        if (hasUnserved && coverage == Coverage.PARTIAL) {
+            examineAll();
+            return member -> true;
         }
         if (scans.bypass(topic, toBypass)) {
             return toBypass.keySet().stream().anyMatch(scans::bypassAwaitsDownload)
@@ -324,7 +350,8 @@ public final class Dispatcher {
         return context.intake().unread(offer.queue(), offer.summary().next()) < UnreadBatches.DISTANCE_MAX;
     }
 
-    private void lease(List<Offer> offers, boolean mayPipeline, GroupSettings settings, Permits permits) {
+    /** Returns whether each member with credit has got a lease. */
+    private boolean lease(List<Offer> offers, boolean mayPipeline, GroupSettings settings, Permits permits) {
         List<MemberCredit> withCredit = members.stream()
                 .map(member -> member.credit(topic, mayPipeline))
                 .filter(credit -> credit.messages() > 0)
@@ -333,7 +360,7 @@ public final class Dispatcher {
         PartitionRanking ranking = rank(offers, permits.left() > 0 ? withCredit : List.of());
         for (Offer offer : offers) {
             if (withCredit.isEmpty() || permits.left() == 0 || isSearching) {
-                return;
+                break;
             }
             ranking.beginTurn(offer.queue());
             if (!offer.isOpen()) {
@@ -360,6 +387,7 @@ public final class Dispatcher {
                                 || offer.summary().ready() + offer.forecast().unread() > proposal.demanded());
             });
         }
+        return withCredit.isEmpty();
     }
 
     /** Moves the partitions with the most urgent messages to the front, if a member wants those first. */
@@ -385,20 +413,10 @@ public final class Dispatcher {
         return ranking;
     }
 
-    /** Examines the partitions in round-robin order. */
-    private void findOffers(Offers found, RetryPolicy retries) {
-        long now = context.now();
-        for (int i = 0; i < topic.partitions(); i++) {
-            int partition = (firstPartition + i) % topic.partitions();
-            context.state().backlog(group, topic, partition).ifPresent(backlog -> {
-                BacklogSummary summary = backlog.summary(now, retries);
-                boolean isStuck = context.host().isStuck(topic, partition);
-                if (!isStuck && scans.needsBypass(backlog, summary)) {
-                    toBypass.put(backlog, summary);
-                }
-                found.examine(sourceOf(backlog.id()), backlog, summary, isStuck);
-            });
-        }
+    private Coverage findOffers(Offers found, RetryPolicy retries) {
+        // A selector or a priority may make any partition the only one that suits a member.
+        int enough = selective > 0 ? Integer.MAX_VALUE : members.size() + SPARE_OFFERS;
+        Coverage coverage = finder.find(found, topic, retries, firstPartition, enough);
         if (!found.stuck().isEmpty()) {
             members.forEach(member -> member.leases.forget(found.stuck()));
         }
@@ -407,18 +425,12 @@ public final class Dispatcher {
             BrokerException reason = BrokerException.notLeading("a shard of the topic cannot commit; retry");
             members.forEach(member -> member.leaseFailed(reason));
         }
+        return coverage;
     }
 
-    private PartitionSource sourceOf(QueueId queue) {
-        return sources.computeIfAbsent(
-                queue.partition().partition(),
-                first -> new PartitionSource(
-                        context,
-                        topic,
-                        queue,
-                        members,
-                        new LeasePlanner(context, scans, queue, members, this::wake, () -> searchLater(queue)),
-                        serialExecutor));
+    private PartitionSource newSource(QueueId queue) {
+        LeasePlanner planner = new LeasePlanner(context, scans, queue, members, this::wake, () -> searchLater(queue));
+        return new PartitionSource(context, topic, queue, members, planner, serialExecutor);
     }
 
     private Optional<LeaseProposal> propose(

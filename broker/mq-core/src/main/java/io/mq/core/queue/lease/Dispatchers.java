@@ -33,6 +33,9 @@ public final class Dispatchers implements PendingAppends.Listener {
     /** Workers learn about once a second why messages are held back. */
     private static final int REVIEWS_PER_HOLD_CHECK = 10;
 
+    /** About this many dispatchers without messages are woken per review, to notice what no event announces. */
+    private static final int RESTING_PER_REVIEW = 50;
+
     private final QueueContext context;
     private final DeliveryConfig config;
     private final Throttles throttles;
@@ -49,7 +52,7 @@ public final class Dispatchers implements PendingAppends.Listener {
     /** The error with which new members are rejected, or null while they are accepted. Guarded by {@code this}. */
     private BrokerException closeReason;
 
-    private record Served(String group, Dispatcher dispatcher, Set<Member> members) {}
+    private record Served(String group, Dispatcher dispatcher, Set<Member> members, AtomicLong nextHoldCheck) {}
 
     public Dispatchers(QueueContext context, DeliveryConfig config) {
         this.context = context;
@@ -82,7 +85,8 @@ public final class Dispatchers implements PendingAppends.Listener {
                                 group,
                                 new Dispatcher(
                                         context, throttles, scans, group, topic, left -> remove(topic.id(), left)),
-                                ConcurrentHashMap.newKeySet()));
+                                ConcurrentHashMap.newKeySet(),
+                                new AtomicLong(reviews.get() + REVIEWS_PER_HOLD_CHECK)));
         served.members.add(member);
         members++;
         onRegistered.accept(served.dispatcher);
@@ -144,7 +148,9 @@ public final class Dispatchers implements PendingAppends.Listener {
     /** Wakes the topic's dispatchers after messages were appended to a partition. */
     public void advanced(PartitionId partition) {
         if (!byTopic.isEmpty()) {
-            byTopic.getOrDefault(partition.topicId(), Map.of()).values().forEach(served -> served.dispatcher.wake());
+            byTopic.getOrDefault(partition.topicId(), Map.of())
+                    .values()
+                    .forEach(served -> served.dispatcher.changed(partition));
         }
     }
 
@@ -164,8 +170,9 @@ public final class Dispatchers implements PendingAppends.Listener {
         CompletableFuture<Void> proposed = new CompletableFuture<>();
         context.host().holdUntil(topic, partition.partition(), proposed);
         return () -> {
-            var unused = QueueContext.all(
-                            awaitingAppends(topic).map(Dispatcher::nextStep).toList())
+            var unused = QueueContext.all(awaitingAppends(topic)
+                            .map(dispatcher -> dispatcher.nextStep(partition))
+                            .toList())
                     .thenRun(() -> proposed.complete(null));
         };
     }
@@ -181,7 +188,7 @@ public final class Dispatchers implements PendingAppends.Listener {
     }
 
     public void changed(QueueId queue) {
-        find(queue).ifPresent(Dispatcher::wake);
+        find(queue).ifPresent(dispatcher -> dispatcher.changed(queue.partition()));
     }
 
     /** Submits a worker's settlements. Its renewals revive expired leases, as far as the group's limits allow. */
@@ -208,20 +215,23 @@ public final class Dispatchers implements PendingAppends.Listener {
     }
 
     /**
-     * Ends the streams of groups whose coordinator is now another node. Wakes the dispatchers of all other groups, so
+     * Ends the streams of groups whose coordinator is now another node. Wakes the dispatchers of the other groups, so
      * that they check their timeouts. Must be called several times a second.
      */
     public void review() {
         throttles.removeOutdated();
-        if (reviews.incrementAndGet() % REVIEWS_PER_HOLD_CHECK == 0) {
-            all().forEach(this::reportHold);
-        }
         scans.removeObsolete();
-        all().forEach(served -> context.host()
-                .refusalOfStreams(served.group)
-                .ifPresentOrElse(
-                        reason -> served.dispatcher.end(Membership.class::isInstance, reason),
-                        served.dispatcher::review));
+        long review = reviews.incrementAndGet();
+        int restingInterval = 1 + count() / RESTING_PER_REVIEW;
+        all().forEach(served -> {
+            Optional<BrokerException> refusal = context.host().refusalOfStreams(served.group);
+            refusal.ifPresent(reason -> served.dispatcher.end(Membership.class::isInstance, reason));
+            boolean isTurn = (review + served.dispatcher.topic().id() + served.group.hashCode()) % restingInterval == 0;
+            if (served.dispatcher.review(isTurn) && review >= served.nextHoldCheck.get()) {
+                served.nextHoldCheck.set(review + REVIEWS_PER_HOLD_CHECK);
+                reportHold(served);
+            }
+        });
     }
 
     private void reportHold(Served served) {

@@ -112,6 +112,11 @@ public abstract class Member {
         return !leases.isEmpty();
     }
 
+    /** Returns whether only a new message can change anything for this member. */
+    boolean isResting() {
+        return false;
+    }
+
     /** Returns whether the broker limits the member's unsettled messages, so that an ack gives it credit. */
     boolean hasPrefetch() {
         return false;

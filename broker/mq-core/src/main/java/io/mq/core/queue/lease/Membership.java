@@ -389,6 +389,11 @@ public final class Membership extends Member {
     }
 
     @Override
+    boolean isResting() {
+        return drain == null && !hasLeaseUnderWay();
+    }
+
+    @Override
     boolean mayAwaitRecovery() {
         return drain == null || context.nanoTime() - drain.startNanos < Poll.EXTRA_WAIT_MAX.toNanos();
     }

@@ -21,6 +21,7 @@ final class Offers {
     private final Set<QueueId> stuck = new HashSet<>();
     private boolean hasStuckMessages;
     private boolean mayPipeline;
+    private int open;
 
     /**
      * A partition that has work, and may read {@code unread} more messages from its log.
@@ -81,6 +82,7 @@ final class Offers {
         }
         Offer preferred = pipelined.orElse(serial);
         ifPipelined.add(preferred);
+        open += serial.isOpen() ? 1 : 0;
         // This applies to the whole topic. Otherwise the members could stay busy with other partitions for ever.
         mayPipeline = mayPipeline && !source.needsSerialLeases(backlog, preferred.summary(), isSelective);
     }
@@ -109,6 +111,11 @@ final class Offers {
     /** Returns whether leases may be proposed before the earlier ones are granted. */
     boolean mayPipeline() {
         return mayPipeline;
+    }
+
+    /** Returns the number of offers that have no lease command in flight. */
+    int countOpen() {
+        return open;
     }
 
     Set<QueueId> stuck() {

@@ -64,7 +64,7 @@ final class DeadLetterDeletion {
     }
 
     private CompletableFuture<Void> prepare() {
-        List<Backlog> backlogs = context.state().queueGroups().stream()
+        List<Backlog> backlogs = context.state().queueGroupsOf(origin.id()).stream()
                 .flatMap(group -> context.state().backlogs(group, origin).stream())
                 .filter(backlog ->
                         deadLetters.counterpart(origin, partitionOf(backlog)).isPresent())

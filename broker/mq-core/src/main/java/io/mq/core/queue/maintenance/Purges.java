@@ -91,8 +91,7 @@ public final class Purges {
                             .formatted(partitions.size(), topic.name()));
         }
         ToLongFunction<PartitionId> limits = PurgePlan.limits(options.plan(), Set.copyOf(partitions));
-        List<String> groups =
-                state.groups().stream().filter(group -> reads(group, topic)).toList();
+        List<String> groups = List.copyOf(state.groupsOf(topic.id()));
         for (PartitionId id : partitions.subList(tally.size(), partitions.size())) {
             tally.addTrim(topic, id, Math.min(resolve(topic, id, before), limits.applyAsLong(id)), groups);
         }
@@ -149,7 +148,7 @@ public final class Purges {
                     .toList();
         }
         Topic topic = state.requireTopic(named.get());
-        if (!reads(group, topic)) {
+        if (!state.reads(group, topic.id())) {
             throw Bounds.invalid(
                     "topic",
                     "'%s' is not read by group '%s'; name one of the group's topics, or none"
@@ -168,10 +167,6 @@ public final class Purges {
             }
         }
         return tally.result();
-    }
-
-    private boolean reads(String group, Topic topic) {
-        return state.offsets(group).anyMatch(offset -> offset.partition().topicId() == topic.id());
     }
 
     private static Stream<PartitionId> partitionsOf(Topic topic) {

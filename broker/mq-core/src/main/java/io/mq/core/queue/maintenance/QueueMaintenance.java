@@ -11,6 +11,7 @@ import io.mq.core.deletion.DeletionReason;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.group.RetryPolicy;
+import io.mq.core.message.topic.Expiry;
 import io.mq.core.message.topic.Topic;
 import io.mq.core.message.topic.TopicSetting;
 import io.mq.core.queue.context.DamageReport;
@@ -58,7 +59,10 @@ public final class QueueMaintenance {
     /** Damaged messages are checked often, because {@code DamagedRecords} answers most checks without a read. */
     private static final long DAMAGE_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
+    private static final long NEXT_PASS = Long.MIN_VALUE;
+
     private final QueueContext context;
+    private final QueueAgenda agenda;
     private final Copier copier;
     private final QueueScans scans;
     private final Predicate<QueueId> isLeasing;
@@ -78,9 +82,24 @@ public final class QueueMaintenance {
     /** The queues whose circuit breaker was tripped in the previous step. Accessed only by {@link #step}. */
     private Set<QueueId> openCircuits = Set.of();
 
+    private long visits;
+
+    /** What one pass collects across its queues. */
+    private static final class Pass {
+        final boolean retriesDamage;
+        final Map<QueueId, DamageRetry> damageRetries = new HashMap<>();
+        final Set<QueueId> openCircuits = new HashSet<>();
+        int firstReads;
+
+        Pass(boolean retriesDamage) {
+            this.retriesDamage = retriesDamage;
+        }
+    }
+
     /** @param isLeasing tests whether a dispatcher is reading the queue. Its leases would wait for the fsync of a read-ahead. */
     public QueueMaintenance(QueueContext context, QueueScans scans, Predicate<QueueId> isLeasing) {
         this.context = context;
+        this.agenda = new QueueAgenda(context.state());
         this.scans = scans;
         this.isLeasing = isLeasing;
         this.copier = new Copier(context);
@@ -104,43 +123,71 @@ public final class QueueMaintenance {
         return timeouts.starts() + scheduling.starts() + readingAhead.starts() + deadLettering.starts();
     }
 
+    /** Returns the agenda, which must be told of all changes to topics, logs and backlogs. */
+    public QueueAgenda agenda() {
+        return agenda;
+    }
+
+    /** Returns how often passes have looked at a queue. */
+    public synchronized long visits() {
+        return visits;
+    }
+
     /** Runs one maintenance pass. Must be called periodically. The interval determines the precision of delays. */
     public synchronized void step() {
-        StateView state = context.state();
         context.host().outages().tick();
         context.memory().measure();
-        Set<QueueId> openCircuitsNow = new HashSet<>();
         long nowNanos = context.nanoTime();
-        boolean retriesDamage = nowNanos - damageRetryNanos >= 0;
-        Map<QueueId, DamageRetry> damageRetriesNow = new HashMap<>();
-        int firstReads = 0;
-        for (String group : state.queueGroups()) {
-            for (Topic topic : state.topicsOf(group)) {
-                for (int partition = 0; partition < topic.partitions(); partition++) {
-                    if (!context.host().leads(topic, partition)) {
-                        continue;
-                    }
-                    Optional<Backlog> backlog = state.storedBacklog(group, topic, partition);
-                    if (backlog.isEmpty()
-                            && firstReads < FIRST_READS_MAX
-                            && wantsFirstRead(group, topic, topic.partition(partition))) {
-                        firstReads++;
-                        backlog = state.backlog(group, topic, partition);
-                    }
-                    backlog.ifPresent(present -> maintain(topic, present, openCircuitsNow));
-                    if (retriesDamage && backlog.isPresent()) {
-                        retryDamage(topic, backlog.get(), damageRetriesNow);
-                    }
-                }
-                startInAddedPartitions(group, topic);
-            }
+        Pass pass = new Pass(nowNanos - damageRetryNanos >= 0);
+        for (QueueId queue : agenda.takeDue(context.now())) {
+            visits++;
+            context.state()
+                    .topic(queue.partition().topicId())
+                    .filter(topic -> queue.partition().partition() < topic.partitions()
+                            && context.state().settings(queue.group()).isQueue())
+                    .ifPresent(topic -> agenda.visitAt(queue, visit(topic, queue, pass)));
         }
-        openCircuits = openCircuitsNow;
-        if (retriesDamage) {
-            damageRetries = damageRetriesNow;
+        openCircuits = pass.openCircuits;
+        if (pass.retriesDamage) {
+            damageRetries = pass.damageRetries;
             damageRetryNanos = nowNanos + DAMAGE_RETRY_NANOS;
         }
-        appendDueMessages(state);
+        appendDueMessages(context.state());
+    }
+
+    /** Maintains a queue if this node leads its partition, and returns the time of the next visit. */
+    private long visit(Topic topic, QueueId queue, Pass pass) {
+        StateView state = context.state();
+        int partition = queue.partition().partition();
+        boolean leads = context.host().leads(topic, partition);
+        Optional<Backlog> backlog = state.storedBacklog(queue.group(), topic, partition);
+        if (backlog.isEmpty()) {
+            if (state.offset(queue.group(), queue.partition()).isEmpty()) {
+                return startInAddedPartition(queue.group(), topic);
+            }
+            if (!leads || !wantsFirstRead(queue.group(), topic, queue.partition())) {
+                return Expiry.NEVER;
+            }
+            if (pass.firstReads++ < FIRST_READS_MAX) {
+                state.backlog(queue.group(), topic, partition).ifPresent(first -> maintain(topic, first, pass));
+            }
+            return NEXT_PASS;
+        }
+        boolean isBusy = leads && maintain(topic, backlog.get(), pass);
+        if (leads && pass.retriesDamage) {
+            retryDamage(topic, backlog.get(), pass.damageRetries);
+        }
+        // A follower keeps the same appointments, so that it continues without delay when it becomes the leader.
+        return isBusy || damageRetries.containsKey(queue) || needsEachPass(backlog.get())
+                ? NEXT_PASS
+                : backlog.get().nextDue();
+    }
+
+    /** Leases need attention after an outage, which no event announces. */
+    private static boolean needsEachPass(Backlog backlog) {
+        return backlog.count(Status.LEASED) + backlog.count(Status.DEAD_LETTER_PENDING) > 0
+                || (backlog.count(Status.PARKED) > 0
+                        && !backlog.items().damaged(0, 1).isEmpty());
     }
 
     private void retryDamage(Topic topic, Backlog backlog, Map<QueueId, DamageRetry> retries) {
@@ -194,16 +241,20 @@ public final class QueueMaintenance {
      * this, because offsets are also missing while a group is being created or deleted. Other nodes cannot distinguish
      * those cases from a new partition.
      */
-    private void startInAddedPartitions(String group, Topic topic) {
-        if (!context.state().hasOffsetsInAllPartitions(group, topic)
-                && context.host().refusalOfStreams(group).isEmpty()) {
+    private long startInAddedPartition(String group, Topic topic) {
+        if (!context.state().reads(group, topic.id())) {
+            return Expiry.NEVER;
+        }
+        if (context.host().refusalOfStreams(group).isEmpty()) {
             starting.start(
                     "topic '%s' in group '%s'".formatted(topic.name(), group),
                     () -> context.host().startInAddedPartitions(group, topic).thenApply(begun -> false));
         }
+        return NEXT_PASS;
     }
 
-    private void maintain(Topic topic, Backlog backlog, Set<QueueId> openCircuitsNow) {
+    /** Returns whether the queue has work beyond its timers that the next pass must continue. */
+    private boolean maintain(Topic topic, Backlog backlog, Pass pass) {
         QueueId queue = backlog.id();
         RetryPolicy retries = context.state().settings(queue.group()).retries();
         BacklogSummary summary = backlog.summary(context.now(), retries);
@@ -216,22 +267,25 @@ public final class QueueMaintenance {
         if (mayAdvance && isDue && (hasTimers(backlog) || !isExpiryHeld(topic))) {
             timeouts.start(subject, () -> advance(topic, queue, retries, Admission.NONE));
         }
-        if (mayAdvance && readAhead(topic, queue, summary) > 0) {
+        boolean readsAhead = readAhead(topic, queue, summary) > 0;
+        if (mayAdvance && readsAhead) {
             readingAhead.start(subject, () -> admit(topic, backlog, retries));
         }
-        if (scans.needsBypass(backlog, summary) && context.memory().mayReadAhead() && !isExpiryHeld(topic)) {
+        boolean needsBypass = scans.needsBypass(backlog, summary);
+        if (needsBypass && context.memory().mayReadAhead() && !isExpiryHeld(topic)) {
             scans.readAhead(topic, backlog);
         }
         if (backlog.count(Status.DEAD_LETTER_PENDING) > 0) {
             deadLettering.start(subject, () -> copier.writeDeadLetters(topic, backlog));
         }
-        if (summary.isCircuitOpen() && openCircuitsNow.add(queue) && !openCircuits.contains(queue)) {
+        if (summary.isCircuitOpen() && pass.openCircuits.add(queue) && !openCircuits.contains(queue)) {
             LOG.log(
                     Level.WARNING,
                     "Queue group ''{0}'': {1}",
                     queue.group(),
                     PartitionStalls.circuitOpen(topic, queue));
         }
+        return readsAhead || needsBypass || summary.isCircuitOpen() || isLeasing.test(queue);
     }
 
     private static boolean hasTimers(Backlog backlog) {

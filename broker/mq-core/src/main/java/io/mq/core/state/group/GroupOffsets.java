@@ -38,11 +38,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -103,6 +103,7 @@ public final class GroupOffsets implements StatePart {
     /** The assignment generations. A generation exists only if the group has an offset in the partition. */
     private final Generations generations = new Generations();
 
+    private final AtomicLong added = new AtomicLong();
     private final TopicReaders readers = new TopicReaders();
     private final Totals<Integer> heapBytesByTopic = new Totals<>();
 
@@ -157,9 +158,9 @@ public final class GroupOffsets implements StatePart {
         return offset == null ? 0 : heapBytes(offset.group(), offset.metadata());
     }
 
-    /** Returns the number of groups that have offsets. */
-    public int size() {
-        return byGroup.size();
+    /** Returns how often a group has got its first offset. */
+    public long countAdded() {
+        return added.get();
     }
 
     /** Returns the topic id of each of a group's offsets. The stream may contain duplicates. */
@@ -186,9 +187,8 @@ public final class GroupOffsets implements StatePart {
     private long deleteSettled(DeleteSettledCommand command) throws IOException {
         PartitionId partition = command.partition();
         Set<Skip> skips = Set.copyOf(command.skips());
-        long settled = byGroup.values().stream()
-                .map(offsets -> offsets.get(partition))
-                .filter(Objects::nonNull)
+        long settled = readers.of(partition.topicId()).stream()
+                .flatMap(group -> find(group, partition).stream())
                 .filter(offset -> !skips.contains(new Skip(offset.group(), offset.offset())))
                 .mapToLong(GroupOffset::offset)
                 .reduce(command.logStart(), Math::min);
@@ -360,25 +360,30 @@ public final class GroupOffsets implements StatePart {
     }
 
     private void put(GroupOffset offset) {
+        boolean isNewGroup = !contains(offset.group());
         GroupOffset replaced = byGroup.computeIfAbsent(offset.group(), g -> new ConcurrentHashMap<>())
                 .put(offset.partition(), offset);
         heapBytesByTopic.add(offset.partition().topicId(), heapBytes(offset) - heapBytes(replaced));
         if (replaced == null) {
             readers.count(offset, 1);
         }
+        if (isNewGroup) {
+            added.incrementAndGet();
+        }
     }
 
     @Override
     public void removeTopic(Topic topic) {
-        byGroup.values()
-                .forEach(offsets -> offsets.values().removeIf(offset -> {
-                    boolean isOfTopic = offset.partition().topicId() == topic.id();
-                    if (isOfTopic) {
-                        forget(offset);
-                    }
-                    return isOfTopic;
-                }));
-        byGroup.values().removeIf(Map::isEmpty);
+        for (String group : List.copyOf(readers.of(topic.id()))) {
+            byGroup.get(group).values().removeIf(offset -> {
+                boolean isOfTopic = offset.partition().topicId() == topic.id();
+                if (isOfTopic) {
+                    forget(offset);
+                }
+                return isOfTopic;
+            });
+            byGroup.remove(group, Map.of());
+        }
     }
 
     @Override

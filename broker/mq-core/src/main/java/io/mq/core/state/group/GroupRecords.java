@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +51,7 @@ public final class GroupRecords implements StatePart {
     private final Rows<String, GroupRecord> byName = new Rows<>(GROUPS);
     private final Map<String, Configured> configured = new ConcurrentHashMap<>();
     private final TableChanges<String, GroupSettings> changedSettings = new TableChanges<>();
+    private final AtomicLong added = new AtomicLong();
 
     private record Configured(GroupSettings settings, Filter filter) {
         Configured(GroupSettings settings) {
@@ -106,13 +108,24 @@ public final class GroupRecords implements StatePart {
         if (!settings(name).equals(command.expected())) {
             return false;
         }
-        configured.put(name, new Configured(command.settings()));
+        putSettings(name, command.settings());
         changedSettings.put(name, command.settings());
         put(new GroupRecord(
                 name,
                 command.settings().kind(),
                 find(name).map(GroupRecord::createdAt).orElse(Instant.ofEpochMilli(command.now()))));
         return true;
+    }
+
+    private void putSettings(String name, GroupSettings settings) {
+        if (configured.put(name, new Configured(settings)) == null) {
+            added.incrementAndGet();
+        }
+    }
+
+    /** Returns how often a group has got its first settings. */
+    public long countAdded() {
+        return added.get();
     }
 
     private boolean put(GroupRecord group) {
@@ -129,7 +142,7 @@ public final class GroupRecords implements StatePart {
     @Override
     public void load(StateImage image) {
         byName.load(image);
-        image.rows(SETTINGS).forEach((name, settings) -> configured.put(name, new Configured(settings)));
+        image.rows(SETTINGS).forEach(this::putSettings);
     }
 
     @Override

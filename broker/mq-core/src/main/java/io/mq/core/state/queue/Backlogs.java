@@ -79,6 +79,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     private final Map<PartitionId, Set<Backlog>> byPartition = new ConcurrentHashMap<>();
 
     private final Set<Backlog> changed = new HashSet<>();
+    private final FootprintTotal footprints = new FootprintTotal();
     private final TableChanges<PageKey, ByteBuffer> changes = new TableChanges<>();
 
     public Backlogs(
@@ -147,12 +148,12 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     public void replacePlainReason(QueueId queue, long offset, String reason) {
         findStored(queue).ifPresent(backlog -> {
             backlog.replacePlainReason(offset, reason);
-            changed.add(backlog);
+            markChanged(backlog);
         });
     }
 
     public Footprint footprint() {
-        return byId.values().stream().map(Backlog::footprint).reduce(Footprint.NONE, Footprint::plus);
+        return footprints.get();
     }
 
     /**
@@ -179,6 +180,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
             byPartition
                     .computeIfAbsent(backlog.id().partition(), first -> ConcurrentHashMap.newKeySet())
                     .add(backlog);
+            footprints.changed(backlog);
         }
     }
 
@@ -277,8 +279,13 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     }
 
     private void changed(Backlog backlog) {
-        changed.add(backlog);
+        markChanged(backlog);
         listener.get().queueChanged(backlog.id());
+    }
+
+    private void markChanged(Backlog backlog) {
+        changed.add(backlog);
+        footprints.changed(backlog);
     }
 
     private boolean copy(CopyMessagesCommand command) throws IOException {
@@ -343,6 +350,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
             byPartition.computeIfPresent(
                     queue.partition(), (partition, all) -> all.remove(backlog) && all.isEmpty() ? null : all);
             changed.remove(backlog);
+            footprints.remove(backlog);
             backlog.pageNumbers().forEach(number -> changes.remove(keyOf(backlog, number)));
         }
     }
@@ -351,7 +359,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     public void appended(PartitionId log, long baseOffset, RecordBatch batch) {
         for (Backlog backlog : byPartition.getOrDefault(log, Set.of())) {
             if (level.level() >= FeatureLevels.RELEASE_0_6 && backlog.appended(baseOffset, batch)) {
-                changed.add(backlog);
+                markChanged(backlog);
             }
         }
     }
@@ -412,6 +420,7 @@ public final class Backlogs implements StatePart, LogUser, GroupOffsets.QueueLis
     public void clear() {
         byId.clear();
         byPartition.clear();
+        footprints.clear();
         changed.clear();
     }
 }

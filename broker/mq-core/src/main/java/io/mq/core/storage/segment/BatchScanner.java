@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Iterates over the batches of a segment file. Parses only the headers, unless the caller requests a whole batch. Not
@@ -58,7 +59,7 @@ public final class BatchScanner {
      * @param end the file position at which the last batch ends
      */
     public BatchScanner(Path path, DiskFile file, int position, int end) throws IOException {
-        this(path, file, position, end, null);
+        this(path, file, position, end, null, WINDOW_BYTES);
     }
 
     /**
@@ -67,10 +68,18 @@ public final class BatchScanner {
      */
     public static BatchScanner tolerant(Path path, DiskFile file, int position, int end, SearchEnd searchEnd)
             throws IOException {
-        return new BatchScanner(path, file, position, end, searchEnd);
+        return new BatchScanner(path, file, position, end, searchEnd, WINDOW_BYTES);
     }
 
-    private BatchScanner(Path path, DiskFile file, int position, int end, SearchEnd searchEnd) throws IOException {
+    /** Like {@link #tolerant}, but reads only as far as the next indexed batch at a time. */
+    static BatchScanner forLookup(Path path, DiskFile file, int position, int end, SearchEnd searchEnd)
+            throws IOException {
+        return new BatchScanner(
+                path, file, position, end, searchEnd, SegmentIndexes.INTERVAL_BYTES + RecordBatch.HEADER_BYTES);
+    }
+
+    private BatchScanner(Path path, DiskFile file, int position, int end, SearchEnd searchEnd, int windowBytes)
+            throws IOException {
         this.searchEnd = searchEnd;
         this.path = path;
         this.file = file;
@@ -78,7 +87,7 @@ public final class BatchScanner {
         this.position = position;
         this.windowStart = position;
         this.window =
-                newWindow(Math.max(0, Math.min(WINDOW_BYTES, end - position))).limit(0);
+                newWindow(Math.max(0, Math.min(windowBytes, end - position))).limit(0);
         load();
     }
 
@@ -217,6 +226,35 @@ public final class BatchScanner {
             }
         }
         return window.slice(position - windowStart, batchSize);
+    }
+
+    /** Returns the intact batches, from the current one on, whose headers have already been read. */
+    Optional<BatchPositions.Run> bufferedRun() {
+        IntStream.Builder offsets = IntStream.builder().add(0);
+        IntStream.Builder positions = IntStream.builder().add(position);
+        long next = batchBaseOffset;
+        int at = position - windowStart;
+        while (hasBatch && at <= window.limit() - RecordBatch.HEADER_BYTES) {
+            RecordBatch header = RecordBatch.wrap(window.slice(at, RecordBatch.HEADER_BYTES));
+            int size = RecordBatch.frameSize(window, at);
+            if (header.headerDamage().isPresent()
+                    || header.baseOffset() != next
+                    || header.nextOffset() - batchBaseOffset > Integer.MAX_VALUE
+                    || size < 0
+                    || size > end - windowStart - at) {
+                break;
+            }
+            next = header.nextOffset();
+            at += size;
+            offsets.add((int) (next - batchBaseOffset));
+            positions.add(windowStart + at);
+        }
+        return next == batchBaseOffset
+                ? Optional.empty()
+                : Optional.of(new BatchPositions.Run(
+                        batchBaseOffset,
+                        offsets.build().toArray(),
+                        positions.build().toArray()));
     }
 
     public void advance() throws IOException {

@@ -27,6 +27,8 @@ import java.util.function.ToLongFunction;
  */
 public final class LogSegment {
 
+    private static final int UNKNOWN_POSITION = -1;
+
     private final OpenFiles files;
     private final Path directory;
     private final Path file;
@@ -78,9 +80,13 @@ public final class LogSegment {
      */
     private volatile SegmentIndexes activeIndexes;
 
+    /** This segment's key in the {@link BatchPositions}. A new key makes the segment forget its positions. */
+    private volatile long positionsKey;
+
     private LogSegment(
             OpenFiles files, Path directory, SegmentVersion version, int size, SegmentIndexes activeIndexes) {
         this.files = files;
+        this.positionsKey = files.positions().addSegment();
         this.directory = directory;
         this.file = version.logIn(directory);
         this.version = version;
@@ -312,11 +318,32 @@ public final class LogSegment {
      * @throws CorruptFileException if the first batch is corrupt or missing
      */
     public LogSlice read(LogCursor cursor, int bytesMax, IntFunction<ByteBuffer> buffers) throws IOException {
+        Optional<BatchPositions.Extent> known = cursor.hasHintFor(version)
+                ? Optional.empty()
+                : files.positions().find(positionsKey, cursor.nextOffset());
+        if (known.isPresent()) {
+            try {
+                int bytes = known.get().bytes();
+                return readFrom(
+                        known.get().position(),
+                        cursor,
+                        bytes > ReadPool.LARGE_BYTES ? bytesMax : Math.max(bytes, bytesMax),
+                        buffers);
+            } catch (CorruptFileException e) {
+                // A repair may have changed the file. If it is damaged, the read below reports that.
+                positionsKey = files.positions().addSegment();
+            }
+        }
+        return readFrom(cursor.hasHintFor(version) ? cursor.position() : UNKNOWN_POSITION, cursor, bytesMax, buffers);
+    }
+
+    private LogSlice readFrom(int position, LogCursor cursor, int bytesMax, IntFunction<ByteBuffer> buffers)
+            throws IOException {
         int end = size;
         int from;
         int first;
         try (OpenFiles.Lease lease = files.acquire(file)) {
-            from = cursor.hasHintFor(version) ? cursor.position() : find(lease, cursor.nextOffset(), end);
+            from = position == UNKNOWN_POSITION ? find(lease, cursor.nextOffset(), end) : position;
             if (from >= end) {
                 return LogSlice.EMPTY;
             }
@@ -380,6 +407,7 @@ public final class LogSegment {
     /** Returns the file position of the batch that contains {@code offset}, or {@code end} if no batch does. */
     private int find(OpenFiles.Lease lease, long offset, int end) throws IOException {
         BatchScanner scanner = scannerBefore(lease, offset, end);
+        scanner.bufferedRun().ifPresent(run -> files.positions().add(positionsKey, run));
         scanner.seek(offset);
         scanner.requireNotSkipped(offset);
         return scanner.position();
@@ -396,7 +424,7 @@ public final class LogSegment {
         Map.Entry<Long, Integer> resume = resumePositions.floorEntry(offset);
         SegmentIndexes indexes = indexes(lease);
         int position = Math.max(indexes.positionBefore(offset), resume == null ? 0 : resume.getValue());
-        return BatchScanner.tolerant(file, lease.file(), position, end, () -> indexes.positionAfter(offset, end));
+        return BatchScanner.forLookup(file, lease.file(), position, end, () -> indexes.positionAfter(offset, end));
     }
 
     public void setResumePositions(NavigableMap<Long, Integer> positions) {

@@ -30,6 +30,8 @@ public final class OpenFiles implements Closeable {
     /** The evicted files whose fsync may not have ended yet. */
     private final Set<Lease> evicting = ConcurrentHashMap.newKeySet();
 
+    private final BatchPositions positions = new BatchPositions();
+
     private volatile IOException failedForce;
 
     public OpenFiles(Disk disk, int openMax) {
@@ -39,6 +41,10 @@ public final class OpenFiles implements Closeable {
 
     public Disk disk() {
         return disk;
+    }
+
+    BatchPositions positions() {
+        return positions;
     }
 
     /**

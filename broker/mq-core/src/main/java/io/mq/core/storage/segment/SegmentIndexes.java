@@ -15,7 +15,7 @@ public final class SegmentIndexes {
     /**
      * The minimum number of bytes between two indexed batches. It is also roughly the most that a lookup has to scan.
      */
-    private static final int INTERVAL_BYTES = 16 << 10;
+    static final int INTERVAL_BYTES = 16 << 10;
 
     private final SparseIndex offsets;
     private final SparseIndex times;

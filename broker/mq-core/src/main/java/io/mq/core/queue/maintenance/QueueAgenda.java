@@ -1,0 +1,104 @@
+package io.mq.core.queue.maintenance;
+
+import io.mq.core.message.PartitionId;
+import io.mq.core.message.QueueId;
+import io.mq.core.message.topic.Topic;
+import io.mq.core.state.StateView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+
+/**
+ * Chooses the queues that a pass of {@link QueueMaintenance} visits, so that idle queues cost nothing. A queue is visited
+ * after it or its partition has changed, and at the time that its last visit asked for. A slow sweep over all queues
+ * finds what no event announces, such as free memory or a changed setting.
+ *
+ * <p>Any thread may report changes. Only one thread at a time may call {@link #takeDue}.
+ */
+public final class QueueAgenda {
+    /** The number of partitions and queues that one pass sweeps. */
+    static final int SWEEP = 100;
+
+    private final StateView state;
+    private final Map<QueueId, Long> visitAt = new ConcurrentHashMap<>();
+    private final Set<PartitionId> changedPartitions = ConcurrentHashMap.newKeySet();
+    private Iterator<Topic> unsweptTopics = Collections.emptyIterator();
+    private Iterator<PartitionId> unsweptPartitions = Collections.emptyIterator();
+
+    QueueAgenda(StateView state) {
+        this.state = state;
+        state.topics().forEach(this::changed);
+    }
+
+    public void changed(Topic topic) {
+        partitionsOf(topic).forEach(this::changed);
+    }
+
+    public void changed(PartitionId partition) {
+        // A lookup takes no lock, and most appends find their partition already there.
+        if (!partition.isSide() && !changedPartitions.contains(partition)) {
+            changedPartitions.add(partition);
+        }
+    }
+
+    public void changed(QueueId queue) {
+        visitAt(queue, Long.MIN_VALUE);
+    }
+
+    /** Asks for a visit at a time, unless one is planned before it. */
+    void visitAt(QueueId queue, long millis) {
+        if (millis < visitAt.getOrDefault(queue, Long.MAX_VALUE)) {
+            visitAt.merge(queue, millis, Math::min);
+        }
+    }
+
+    /** Removes and returns the queues to visit now. They may have been deleted. */
+    List<QueueId> takeDue(long now) {
+        for (PartitionId partition : changedPartitions) {
+            changedPartitions.remove(partition);
+            addQueuesOf(partition);
+        }
+        sweep();
+        List<QueueId> due = new ArrayList<>();
+        visitAt.forEach((queue, millis) -> {
+            if (millis <= now) {
+                visitAt.remove(queue);
+                due.add(queue);
+            }
+        });
+        return due;
+    }
+
+    private void sweep() {
+        if (!unsweptTopics.hasNext() && !unsweptPartitions.hasNext()) {
+            unsweptTopics = state.topics().iterator();
+            // The next visit of a deleted queue may be years away.
+            visitAt.keySet()
+                    .removeIf(queue ->
+                            state.offset(queue.group(), queue.partition()).isEmpty()
+                                    && visitAt.getOrDefault(queue, Long.MIN_VALUE) > Long.MIN_VALUE);
+        }
+        for (int swept = 0; swept < SWEEP && (unsweptPartitions.hasNext() || unsweptTopics.hasNext()); ) {
+            if (!unsweptPartitions.hasNext()) {
+                unsweptPartitions = partitionsOf(unsweptTopics.next()).iterator();
+            }
+            swept += 1 + addQueuesOf(unsweptPartitions.next());
+        }
+    }
+
+    /** Returns the number of queues. */
+    private int addQueuesOf(PartitionId partition) {
+        List<String> groups = state.queueGroupsOf(partition.topicId());
+        groups.forEach(group -> changed(new QueueId(group, partition)));
+        return groups.size();
+    }
+
+    private static List<PartitionId> partitionsOf(Topic topic) {
+        return IntStream.range(0, topic.partitions()).mapToObj(topic::partition).toList();
+    }
+}

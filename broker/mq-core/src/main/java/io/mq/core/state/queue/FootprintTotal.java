@@ -1,0 +1,49 @@
+package io.mq.core.state.queue;
+
+import io.mq.core.backlog.Backlog;
+import io.mq.core.backlog.Footprint;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Sums the footprints of a shard's backlogs, and measures only those that have changed. Thread-safe. */
+final class FootprintTotal {
+    private final Set<Backlog> changed = ConcurrentHashMap.newKeySet();
+
+    /** This field and the next are guarded by {@code this}. */
+    private final Map<Backlog, Footprint> measured = new HashMap<>();
+
+    private Footprint total = Footprint.NONE;
+
+    /** Must be called after the change. */
+    void changed(Backlog backlog) {
+        changed.add(backlog);
+    }
+
+    synchronized void remove(Backlog backlog) {
+        changed.remove(backlog);
+        subtract(measured.remove(backlog));
+    }
+
+    synchronized Footprint get() {
+        for (Backlog backlog : changed) {
+            changed.remove(backlog);
+            Footprint now = backlog.footprint();
+            total = total.plus(now);
+            subtract(measured.put(backlog, now));
+        }
+        return total;
+    }
+
+    private void subtract(Footprint former) {
+        total = total.minus(Objects.requireNonNullElse(former, Footprint.NONE));
+    }
+
+    synchronized void clear() {
+        changed.clear();
+        measured.clear();
+        total = Footprint.NONE;
+    }
+}
