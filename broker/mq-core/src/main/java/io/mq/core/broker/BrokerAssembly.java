@@ -126,6 +126,13 @@ final class BrokerAssembly {
         Connections connections = startConnections();
         publishing.deduplicator().startOn(threads.maintenance());
         repeat("update of the reserve file", Duration.ofMillis(250), () -> storage.updateReserve(node.reserve()));
+        shards.tasks()
+                .add("the measurement of metadata makes no progress")
+                .repeatScan(
+                        threads.maintenance(),
+                        Capacities.SAMPLE_INTERVAL,
+                        shards.state()::partitionCount,
+                        this::measureMetadata);
         repeat("measurement of limits", Capacities.SAMPLE_INTERVAL, this::measureLimits);
         snapshots.startOn(threads.maintenance(), storage.diskSpace());
         storage.startTiering(threads.maintenance());
@@ -222,9 +229,12 @@ final class BrokerAssembly {
     }
 
     private void measureLimits() {
-        storage.metadata().measure();
         storage.transactionMemory().measure();
         shards.capacities().sample();
+    }
+
+    private void measureMetadata() {
+        storage.metadata().measure();
         if (storage.metadata().needsRoomForGroups()) {
             consuming.limiter().evictSomeIdle();
         }

@@ -79,7 +79,7 @@ final class StateChangeRelay implements StateListener {
         subscriptions.topicDeleted(topic);
         dispatchers.end(topic, BrokerException.topicDeleted(topic.name()));
         forget(topic);
-        if (isCatalog) {
+        if (isCatalog && counters.size() > state.topicCount()) {
             // A delivery or a scrape that overlapped an earlier deletion has created that topic's counters again.
             counters.retain(id -> state.topic(id).isPresent());
         }

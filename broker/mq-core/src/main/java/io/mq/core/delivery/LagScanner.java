@@ -129,7 +129,9 @@ public final class LagScanner {
 
     /** Starts a step of limited duration unless one is running, and returns its completion. */
     public synchronized CompletableFuture<Void> advance() {
-        if (running.isDone() && isDue() && (!gaps.isEmpty() || hasFilteredGroups())) {
+        if (running.isDone()
+                && isDue()
+                && (!gaps.isEmpty() || !state.filteredLogGroups().isEmpty())) {
             try {
                 running = CompletableFuture.runAsync(this::step, executor);
             } catch (RejectedExecutionException e) {
@@ -147,17 +149,10 @@ public final class LagScanner {
                 || context.nanoTime() - scannedNanos >= RECHECK_INTERVAL.toNanos();
     }
 
-    private boolean hasFilteredGroups() {
-        return state.groupSettings()
-                .anyMatch(settings -> !settings.isQueue() && !settings.filter().isEmpty());
-    }
-
     private void step() {
         if (turns.isEmpty()) {
             scannedVersion = state.version();
-            state.groups().stream()
-                    .filter(group -> !state.settings(group).isQueue()
-                            && !state.filter(group).isAll())
+            state.filteredLogGroups().stream()
                     .flatMap(state::offsets)
                     .forEach(offset -> watch(offset.group(), offset.partition(), offset.offset()));
             hasPendingGaps = false;

@@ -45,11 +45,10 @@ public final class StateView {
     /** All shards, including shard 0. */
     private final List<ShardState> shards;
 
-    /**
-     * By how much the additions of groups exceeded their number at the last count. A group is added to each shard that
-     * stores it, and may be deleted. Guarded by {@code this}.
-     */
-    private long surplusAdditions;
+    /** The result of the last count of groups. This field and the next are guarded by {@code this}. */
+    private int countedGroups;
+
+    private long changesAtCount;
 
     public StateView(List<ShardState> shards) {
         this.shards = List.copyOf(shards);
@@ -213,16 +212,30 @@ public final class StateView {
                 || shards.stream().anyMatch(shard -> shard.offsets().contains(group));
     }
 
-    /** Returns whether there are fewer groups than a limit. Counts them only if the additions may have reached it. */
-    public synchronized boolean hasFewerGroupsThan(long limit) {
-        long added = records.countAdded()
-                + shards.stream()
-                        .mapToLong(shard -> shard.offsets().countAdded())
-                        .sum();
-        if (added - surplusAdditions >= limit) {
-            surplusAdditions = added - groups().size();
+    /** Counts the groups only if some have come or gone since the last count. */
+    public synchronized int groupCount() {
+        long changes = countGroupChanges();
+        if (changes != changesAtCount) {
+            changesAtCount = changes;
+            countedGroups = groups().size();
         }
-        return added - surplusAdditions < limit;
+        return countedGroups;
+    }
+
+    /** Counts the groups only if the changes since the last count may have reached the limit. */
+    public synchronized boolean hasFewerGroupsThan(long limit) {
+        return countedGroups + Math.abs(countGroupChanges() - changesAtCount) < limit || groupCount() < limit;
+    }
+
+    private long countGroupChanges() {
+        return records.countGroupChanges()
+                + shards.stream()
+                        .mapToLong(shard -> shard.offsets().countGroupChanges())
+                        .sum();
+    }
+
+    public Set<String> filteredLogGroups() {
+        return records.filteredLogGroups();
     }
 
     /** Returns whether a group has offsets in a topic. */

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -46,6 +47,9 @@ public final class BackgroundTask {
 
     /** The most runs to skip after a failure. The limit is low, because the disk may keep filling in the meantime. */
     private static final int PAUSE_RUNS_MAX = 16;
+
+    private static final int PARTITIONS_PER_INTERVAL = 500;
+    private static final int SKIPPED_SCANS_MAX = 30;
 
     /** Bounds the memory. One item is enough to show a problem. */
     private static final int ITEMS_MAX = 1000;
@@ -95,6 +99,22 @@ public final class BackgroundTask {
                 pauseRuns = run(action) ? 0 : Math.min(PAUSE_RUNS_MAX, 2 * pauseRuns + 1);
             }
         });
+    }
+
+    /**
+     * Like {@link #repeat}, for an action that visits every partition. It runs less often the more partitions there are,
+     * so that idle ones do not raise the node's CPU use.
+     */
+    public void repeatScan(
+            ScheduledExecutorService scheduler, Duration interval, IntSupplier partitions, Action action) {
+        schedule(scheduler, interval, () -> scan(partitions.getAsInt(), action));
+    }
+
+    void scan(int partitions, Action action) {
+        if (skippedRuns++ >= Math.min(SKIPPED_SCANS_MAX, partitions / PARTITIONS_PER_INTERVAL)) {
+            skippedRuns = 0;
+            var unused = run(action);
+        }
     }
 
     private synchronized void schedule(ScheduledExecutorService scheduler, Duration interval, Runnable run) {

@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackgroundTaskTest {
 
@@ -39,6 +42,18 @@ class BackgroundTaskTest {
 
         task.succeeded("bad");
         assertThat(task.problem()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 62", "499, 62", "5000, 5", "1000000, 2"})
+    void scanRunsLessOftenWithMorePartitions(int partitions, int expectedRuns) {
+        AtomicInteger runs = new AtomicInteger();
+
+        for (int interval = 0; interval < 62; interval++) {
+            task.scan(partitions, runs::incrementAndGet);
+        }
+
+        assertThat(runs).hasValue(expectedRuns);
     }
 
     @Test

@@ -57,7 +57,7 @@ public final class GroupLimiter {
                                 "mq.limits.groups-max",
                                 "consumer groups",
                                 "delete idle groups with 'mq group prune', set mq.groups.expiration,"),
-                        () -> new Fill(state.groups().size(), limits.groupsMax()),
+                        () -> new Fill(state.groupCount(), limits.groupsMax()),
                         () -> state.groups().stream().map(group -> Holder.byPrefix("groups", group, 1)));
         this.sequencer = sequencer;
         this.activity = activity;

@@ -195,7 +195,9 @@ public final class BrokerMaintenance {
         }
         if (shards.count() > 1) {
             propagator.startOn(scheduler, TICK);
-            repeat(scheduler, "group propagation", SECOND, registry::propagate);
+            shards.tasks()
+                    .add("the group propagation makes no progress")
+                    .repeatScan(scheduler, SECOND, shards.state()::partitionCount, registry::propagate);
             // End the subscriptions that another node should now serve. Leader changes already trigger this check. It
             // must also run periodically, because a shard can stay without a leader for too long.
             repeat(scheduler, "check for consumers that belong on other nodes", SECOND, subscriptions::endRedirected);

@@ -31,6 +31,11 @@ public final class TrafficCounters {
         byTopic.keySet().removeIf(id -> !topicIds.test(id));
     }
 
+    /** Returns the number of topics that have counters. */
+    public int size() {
+        return byTopic.size();
+    }
+
     /** Returns the messages delivered per second over all topics, averaged over about ten seconds. */
     public double deliveredPerSecond() {
         return byTopic.values().stream()

@@ -139,7 +139,9 @@ public final class Tiering implements Closeable, CopySearch {
      */
     public void start(ScheduledExecutorService maintenance, DiskSpace diskSpace, Consumer<IOException> onDamage) {
         if (connected.isEmpty()) {
-            repeat(maintenance, "tiered storage is not available", this::requireUnused);
+            addTask("tiered storage is not available")
+                    .repeatScan(
+                            maintenance, Duration.ofSeconds(1), shards.state()::partitionCount, this::requireUnused);
             return;
         }
         Connected parts = connected.get();
@@ -203,8 +205,7 @@ public final class Tiering implements Closeable, CopySearch {
     }
 
     private void repeat(ScheduledExecutorService scheduler, String consequence, Action work) {
-        addTask(consequence)
-                .repeatWithBackoff(scheduler, connected.isPresent() ? INTERVAL : Duration.ofSeconds(1), work);
+        addTask(consequence).repeatWithBackoff(scheduler, INTERVAL, work);
     }
 
     /** Repeats work that transfers many objects. It counts as stuck only without progress, and ends at shutdown. */

@@ -88,7 +88,7 @@ public final class TopicPropagator {
 
     /** Periodically applies missed topic changes to the shards that this node leads. */
     public void startOn(ScheduledExecutorService scheduler, Duration interval) {
-        task.repeat(scheduler, interval, this::reconcile);
+        task.repeatScan(scheduler, interval, shards.state()::partitionCount, this::reconcile);
     }
 
     void reconcile() {

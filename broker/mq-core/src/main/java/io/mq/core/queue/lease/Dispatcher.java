@@ -75,6 +75,9 @@ public final class Dispatcher {
     /** The number of members that {@linkplain Member#hasPrefetch have a prefetch limit}. */
     private int prefetching;
 
+    /** Whether the last offers left a member without a lease. Its selector or its keys may need other partitions. */
+    private boolean hasUnserved;
+
     /** Whether the last proposal has left both credit and messages for another. */
     private boolean mayLeaseMore;
 
@@ -176,14 +179,10 @@ public final class Dispatcher {
         reviewsSinceLease.incrementAndGet();
         boolean isDue = evenIfResting || !isResting;
         if (isDue) {
-            examineAll();
+            finder.requestFullRound();
+            wake();
         }
         return isDue;
-    }
-
-    private void examineAll() {
-        finder.requestFullRound();
-        wake();
     }
 
     /** Returns whether a lease was proposed in this review interval or the previous one. */
@@ -309,7 +308,6 @@ public final class Dispatcher {
         Coverage coverage = isPaused ? Coverage.COMPLETE : findOffers(found, settings.retries());
         isResting = coverage == Coverage.EMPTY && members.stream().allMatch(Member::isResting);
         Map<Backlog, BacklogSummary> toBypass = finder.toBypass();
-        boolean hasUnserved = false;
         List<Offer> offers = found.inServingOrder();
         awaitsAppends = found.mayPipeline() && offers.stream().allMatch(this::isNearEnd);
         try (Permits permits = new Permits(throttle, this)) {
@@ -324,7 +322,7 @@ public final class Dispatcher {
             }
         }
         if (hasUnserved && coverage == Coverage.PARTIAL) {
-            examineAll();
+            wake();
             return member -> true;
         }
         if (scans.bypass(topic, toBypass)) {
@@ -414,8 +412,7 @@ public final class Dispatcher {
     }
 
     private Coverage findOffers(Offers found, RetryPolicy retries) {
-        // A selector or a priority may make any partition the only one that suits a member.
-        int enough = selective > 0 ? Integer.MAX_VALUE : members.size() + SPARE_OFFERS;
+        int enough = hasUnserved ? Integer.MAX_VALUE : members.size() + SPARE_OFFERS;
         Coverage coverage = finder.find(found, topic, retries, firstPartition, enough);
         if (!found.stuck().isEmpty()) {
             members.forEach(member -> member.leases.forget(found.stuck()));

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Examines the partitions for one round of a {@link Dispatcher}, in round-robin order. So that a lease does not cost more
@@ -42,6 +43,9 @@ final class OfferFinder {
 
     /** For each partition, until when it stays empty unless it changes. */
     private long[] emptyUntil = new long[0];
+
+    /** Whether any partition has had a message with a priority. */
+    private boolean hasPriorities;
 
     private volatile boolean isFullRoundDue;
 
@@ -72,6 +76,8 @@ final class OfferFinder {
     /** @param enough the number of open offers after which only changed and watched partitions are examined */
     Coverage find(Offers found, Topic topic, RetryPolicy retries, int firstPartition, int enough) {
         boolean isFull = beginRound(topic);
+        // Any partition may have the most urgent message.
+        boolean mayStop = !(hasPriorities && found.isSelective());
         long now = context.now();
         Coverage coverage = Coverage.EMPTY;
         for (int i = 0; i < topic.partitions(); i++) {
@@ -80,7 +86,7 @@ final class OfferFinder {
             if (!isRequired && now < emptyUntil[partition]) {
                 continue;
             }
-            if (!isRequired && found.countOpen() >= enough) {
+            if (!isRequired && mayStop && found.countOpen() >= enough) {
                 coverage = Coverage.PARTIAL;
             } else if (!examine(found, topic, partition, retries, now) && coverage == Coverage.EMPTY) {
                 coverage = Coverage.COMPLETE;
@@ -95,16 +101,25 @@ final class OfferFinder {
         if (known < topic.partitions()) {
             emptyUntil = Arrays.copyOf(emptyUntil, topic.partitions());
             Arrays.fill(emptyUntil, known, emptyUntil.length, NOT_EMPTY);
+            IntStream.range(known, emptyUntil.length).forEach(added -> checkPriorities(topic, added));
         }
         for (Integer partition : changed) {
             changed.remove(partition);
             watched.set(partition);
+            checkPriorities(topic, partition);
         }
         boolean isFull = isFullRoundDue;
         if (isFull) {
             isFullRoundDue = false;
         }
         return isFull;
+    }
+
+    private void checkPriorities(Topic topic, int partition) {
+        hasPriorities = hasPriorities
+                || !context.state()
+                        .priorities(topic, topic.partition(partition))
+                        .isEmpty();
     }
 
     /** Returns whether the partition is empty. */

@@ -113,6 +113,10 @@ final class Offers {
         return mayPipeline;
     }
 
+    boolean isSelective() {
+        return isSelective;
+    }
+
     /** Returns the number of offers that have no lease command in flight. */
     int countOpen() {
         return open;

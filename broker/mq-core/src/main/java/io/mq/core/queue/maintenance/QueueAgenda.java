@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  */
 public final class QueueAgenda {
     /** The number of partitions and queues that one pass sweeps. */
-    static final int SWEEP = 100;
+    private static final int SWEEP = 100;
 
     private final StateView state;
     private final Map<QueueId, Long> visitAt = new ConcurrentHashMap<>();

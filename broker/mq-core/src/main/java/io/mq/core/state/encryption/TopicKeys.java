@@ -177,7 +177,7 @@ public final class TopicKeys implements StatePart {
     public long use(long id) {
         long before = encryption.get().masterKeyId;
         encryption.set(new Encryption(id, areTextsEncrypted()));
-        if (before == NONE && encryptsTexts() && catalog.topics().isEmpty()) {
+        if (before == NONE && encryptsTexts() && catalog.size() == 0) {
             markTextsEncrypted();
         }
         return before;

@@ -158,9 +158,9 @@ public final class GroupOffsets implements StatePart {
         return offset == null ? 0 : heapBytes(offset.group(), offset.metadata());
     }
 
-    /** Returns how often a group has got its first offset. */
-    public long countAdded() {
-        return added.get();
+    /** Returns how often a group has got its first offset or lost its last one. */
+    public long countGroupChanges() {
+        return 2 * added.get() - byGroup.size();
     }
 
     /** Returns the topic id of each of a group's offsets. The stream may contain duplicates. */

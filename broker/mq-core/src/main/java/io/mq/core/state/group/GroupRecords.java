@@ -51,6 +51,7 @@ public final class GroupRecords implements StatePart {
     private final Rows<String, GroupRecord> byName = new Rows<>(GROUPS);
     private final Map<String, Configured> configured = new ConcurrentHashMap<>();
     private final TableChanges<String, GroupSettings> changedSettings = new TableChanges<>();
+    private final Set<String> filteredLogGroups = ConcurrentHashMap.newKeySet();
     private final AtomicLong added = new AtomicLong();
 
     private record Configured(GroupSettings settings, Filter filter) {
@@ -121,11 +122,21 @@ public final class GroupRecords implements StatePart {
         if (configured.put(name, new Configured(settings)) == null) {
             added.incrementAndGet();
         }
+        if (settings.isQueue() || settings.filter().isEmpty()) {
+            filteredLogGroups.remove(name);
+        } else {
+            filteredLogGroups.add(name);
+        }
     }
 
-    /** Returns how often a group has got its first settings. */
-    public long countAdded() {
-        return added.get();
+    /** Returns how often a group has got its first settings or lost them. */
+    public long countGroupChanges() {
+        return 2 * added.get() - configured.size();
+    }
+
+    /** Returns a read-only view of the names of the log groups that have a filter. */
+    public Set<String> filteredLogGroups() {
+        return Collections.unmodifiableSet(filteredLogGroups);
     }
 
     private boolean put(GroupRecord group) {
@@ -135,6 +146,7 @@ public final class GroupRecords implements StatePart {
     boolean delete(String name) {
         if (configured.remove(name) != null) {
             changedSettings.remove(name);
+            filteredLogGroups.remove(name);
         }
         return byName.remove(name);
     }
@@ -155,6 +167,7 @@ public final class GroupRecords implements StatePart {
     public void clear() {
         byName.clear();
         configured.clear();
+        filteredLogGroups.clear();
     }
 
     @Override

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** The topics known to a shard. Modified only by the state machine thread; any thread may read. */
@@ -51,6 +52,7 @@ public final class Catalog implements StatePart {
     private final List<StatePart> parts;
     private final Supplier<StateListener> listener;
     private final Map<String, Topic> byName = new ConcurrentHashMap<>();
+    private final AtomicInteger partitionCount = new AtomicInteger();
     private final Map<Integer, Topic> byId = new ConcurrentHashMap<>();
     private final TableChanges<Integer, Topic> changes = new TableChanges<>();
     private final TableChanges<Integer, TopicConfig> extendedSettings = new TableChanges<>();
@@ -114,7 +116,7 @@ public final class Catalog implements StatePart {
     }
 
     public int partitions() {
-        return byName.values().stream().mapToInt(Topic::partitions).sum();
+        return partitionCount.get();
     }
 
     /** Returns whether no topic has ever been created. */
@@ -238,7 +240,8 @@ public final class Catalog implements StatePart {
 
     private void addToIndexes(Topic topic) {
         byId.put(topic.id(), topic);
-        byName.put(topic.name(), topic);
+        Topic replaced = byName.put(topic.name(), topic);
+        partitionCount.addAndGet(topic.partitions() - (replaced == null ? 0 : replaced.partitions()));
     }
 
     private Topic delete(Topic topic) {
@@ -252,7 +255,9 @@ public final class Catalog implements StatePart {
 
     @Override
     public void removeTopic(Topic topic) {
-        byName.remove(topic.name(), topic);
+        if (byName.remove(topic.name(), topic)) {
+            partitionCount.addAndGet(-topic.partitions());
+        }
         byId.remove(topic.id());
         changes.remove(topic.id());
         if (hasExtendedSettings(topic)) {
@@ -286,6 +291,7 @@ public final class Catalog implements StatePart {
     @Override
     public void clear() {
         byName.clear();
+        partitionCount.set(0);
         byId.clear();
     }
 }

@@ -2,6 +2,9 @@ package io.mq.core.queue.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mq.batch.Priority;
+import io.mq.batch.Record;
+import io.mq.batch.RecordBatch;
 import io.mq.core.broker.BrokerFixture;
 import io.mq.core.error.BrokerException;
 import io.mq.core.file.SimulatedDisk;
@@ -9,6 +12,7 @@ import io.mq.core.message.topic.Topic;
 import io.mq.core.queue.context.QueueContext;
 import io.mq.core.queue.lease.OfferFinder.Coverage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,6 +116,38 @@ class OfferFinderTest {
         finder.requestFullRound();
         round(0, 3);
         assertThat(offered).containsExactly(7, 8);
+    }
+
+    @Test
+    void consumerFindsThePartitionThatItsSelectorOrAPriorityDemands() {
+        publishToEachPartition();
+        for (int partition : List.of(10, 60)) {
+            Record urgent = new Record(
+                    Optional.empty(), ByteBuffer.allocate(1), List.of(new Record.Header(Priority.HEADER, "9")));
+            Record marked =
+                    new Record(Optional.empty(), ByteBuffer.allocate(1), List.of(new Record.Header("kind", "rare")));
+
+            assertThat(publishAndReceive(partition, marked, Selection.parse("kind = 'rare'", false, false)))
+                    .isEqualTo(partition);
+            assertThat(publishAndReceive(partition, urgent, Selection.parse("", true, false)))
+                    .isEqualTo(partition);
+        }
+    }
+
+    /** Returns the partition of the received message. */
+    private int publishAndReceive(int partition, Record record, Selection selection) {
+        fixture.broker()
+                .batchPublisher()
+                .publish("t", OptionalInt.of(partition), RecordBatch.of(List.of(record)), Optional.empty())
+                .join();
+        return fixture.broker()
+                .queues()
+                .receive(REQUEST.withSelection(selection), 1, Duration.ZERO)
+                .thenCompose(LeasedBatch::open)
+                .join()
+                .get(0)
+                .message()
+                .partition();
     }
 
     @Test
