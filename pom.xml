@@ -74,8 +74,8 @@
     <!-- Later versions do not run on Java 17. -->
     <derby.version>10.16.1.1</derby.version>
     <awssdk.version>2.59.7</awssdk.version>
-    <ratis.version>3.2.2</ratis.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <ratis.version>3.3.0</ratis.version>
+    <slf4j.version>2.0.18</slf4j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -206,12 +206,6 @@
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5</artifactId>
         <version>5.4.3</version>
-      </dependency>
-      <!-- Ratis 3.2.2 depends on version 1.0.11, which bundles a Netty that is affected by CVE-2026-33871. -->
-      <dependency>
-        <groupId>org.apache.ratis</groupId>
-        <artifactId>ratis-thirdparty-misc</artifactId>
-        <version>1.1.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -1,6 +1,7 @@
 package io.mq.cluster.node;
 
 import static io.mq.cluster.node.LocalCluster.SOON;
+import static io.mq.core.error.ExpectedErrors.clusterChange;
 import static io.mq.core.error.ExpectedErrors.slowNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -119,8 +120,12 @@ class StalledReplicaTest {
                                 () -> assertThat(stalled.status().health().problems())
                                         .anyMatch(problem -> problem.contains("the replica of shard 0 has stalled")));
                 assertThat(stalled.status().health().isReady()).isFalse();
-                await().atMost(SOON).until(() -> cluster.leader().broker() != stalled);
-                cluster.publish("the others go on");
+                await().atMost(SOON).ignoreExceptionsMatching(clusterChange()).untilAsserted(() -> {
+                    // After a pause of the new leader, the stalled replica may lead again for a moment.
+                    Broker leader = cluster.leader().broker();
+                    assertThat(leader).isNotSameAs(stalled);
+                    LocalCluster.publish(leader, "the others go on");
+                });
                 assertFirstMayNotLead(cluster);
                 diskAnswers.complete(null);
                 assertThat(first).succeedsWithin(SOON);

@@ -104,10 +104,6 @@ final class CheckpointPosition implements StateMachineStorage {
         return Math.min(reported.getIndex(), Math.min(durable.getIndex(), purgeIndexMax));
     }
 
-    static SnapshotInfo snapshot(TermIndex position) {
-        return new Snapshot(position);
-    }
-
     @Override
     public SnapshotInfo getLatestSnapshot() {
         TermIndex current = reported;

@@ -21,7 +21,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * Stores the contents of Raft log entries that are too large for the Ratis segment files. Each such entry has its own
- * file, and the Raft log holds only a placeholder of a few bytes. This saves memory: Ratis 3.2.2 allocates for each log
+ * file, and the Raft log holds only a placeholder of a few bytes. This saves memory: Ratis allocates for each log
  * a buffer that fits the largest entry, and needs several times an entry's size to read it back
  * (docs/decisions/raft-payloads.md).
  *

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Checks and repairs the Ratis segment files before Ratis opens them. Recovery in Ratis 3.2.2 has these problems:
+ * Checks and repairs the Ratis segment files before Ratis opens them. Recovery in Ratis has these problems:
  *
  * <ul>
  *   <li>It fails to start if a power failure tore the last entry.

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Tracks a follower's progress in installing a snapshot from the leader.
  *
- * <p>After an install-snapshot request, Ratis 3.2.2 on the follower rejects all appends until it notices that the
+ * <p>After an install-snapshot request, Ratis on the follower rejects all appends until it notices that the
  * installation has finished. It notices only when a leader repeats the request. But a leader whose log has the missing
  * entries, such as a newly elected leader, sends appends instead, and the follower would reject them forever. This
  * class detects that case, so that the follower can recover by reopening its log.

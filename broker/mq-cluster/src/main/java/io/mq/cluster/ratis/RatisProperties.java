@@ -45,6 +45,7 @@ final class RatisProperties {
         EntryLimits.set(properties, config.entryBytesMax(), stored);
         sizes(properties, config.shards());
         times(properties, config.electionTimeout());
+        appends(properties);
         // Allow a membership change in which half of the replicas are new, which Ratis rejects by default. A two-node
         // cluster needs such a change to replace a replica that has lost its data.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
@@ -84,8 +85,6 @@ final class RatisProperties {
         // Allow only two outstanding appends per follower. A follower that is catching up holds them all in memory.
         // More appends would not speed it up, because it writes one at a time.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 2);
-        // Always pause between retries. Ratis's default policy stops pausing after a thousand failures.
-        Log.Appender.setRetryPolicy(properties, "10ms,10, 200ms,20, 1s,1000000000");
         // Keep the segments and their cache small. If a follower needs a segment that is no longer cached, Ratis reads
         // it from disk again.
         Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(Math.max(FILE_BYTES_MIN, FILES_BYTES / shards)));
@@ -117,6 +116,16 @@ final class RatisProperties {
         // Expire the retry cache quickly, because mq does not rely on it to detect repeated requests. By default, Ratis
         // keeps each request for a minute.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
+    }
+
+    private static void appends(RaftProperties properties) {
+        // By default, Ratis leaves 1 ms between two requests to a follower, which triples the latency at 1,000 per
+        // second.
+        Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
+        // Always pause after a failure. Ratis's default policy stops pausing after a thousand.
+        Log.Appender.setRetryPolicy(properties, "1ms,1, 10ms,10, 200ms,20, 1s,1000000000");
+        // A follower adds entries to its log on the thread that receives them. AppendSequencer relies on that.
+        Log.setAppendEntriesComposeEnabled(properties, false);
     }
 
     /** Disables Ratis's own snapshot handling. mq decides when to take a checkpoint, and transfers snapshots itself. */

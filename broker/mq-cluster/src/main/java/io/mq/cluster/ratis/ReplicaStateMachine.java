@@ -22,7 +22,6 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -42,7 +41,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -371,26 +369,11 @@ final class ReplicaStateMachine extends BaseStateMachine
         Optional.ofNullable(division()).ifPresent(open -> context.sent.onTermApplied(term, open.getInfo()));
     }
 
-    /**
-     * {@inheritDoc}
-     *
-     * <p>On a leader, this returns the position just before the log's first entry, even if the checkpoint is newer. For
-     * example, if the log starts at index 100, an append of entry 100 must name entry 99 as its predecessor. Entry 99
-     * has been purged, so Ratis's log appender takes its term from this method. If this method returned any other
-     * position, the appender would stop permanently.
-     */
     @Override
-    public SnapshotInfo getLatestSnapshot() {
-        Division log = division();
-        SnapshotInfo latest = super.getLatestSnapshot();
-        if (latest == null || log == null || !log.getInfo().isLeader()) {
-            return latest;
-        }
-        long last = log.getRaftLog().getStartIndex() - 1;
-        OptionalLong term = metadata.termOf(last);
-        return term.isEmpty() || last >= latest.getIndex()
-                ? latest
-                : CheckpointPosition.snapshot(TermIndex.valueOf(term.getAsLong(), last));
+    public Optional<TermIndex> findCommitted(long index) {
+        return metadata.termOf(index).stream()
+                .mapToObj(term -> TermIndex.valueOf(term, index))
+                .findAny();
     }
 
     private Division division() {

@@ -19,26 +19,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.util.ConcurrentUtils;
 import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * Orders the requests that one follower's Raft log receives. Ratis 3.2.2 validates and accepts an append, but writes it
- * later on the common pool. Until that write, Ratis validates other requests against a log that is about to change.
- * This class therefore enforces these rules (docs/decisions/ratis-workarounds.md):
+ * Orders the requests that one follower's Raft log receives. Ratis validates an append under its lock, but adds the
+ * entries to the log after releasing it, and writes them later still. It also acknowledges an entry that its log already
+ * has without waiting for the fsync. This class therefore enforces these rules (docs/decisions/ratis-workarounds.md):
  *
  * <ul>
  *   <li>Appends reach Ratis in arrival order. An append waits for unfinished appends that overlap it or belong to
- *     another term.
+ *     another term, and for the fsync of any entry that it repeats.
  *   <li>A request without entries does not advance the commit index while an append is unfinished.
- *   <li>Votes and elections wait until the log contains all accepted entries.
+ *   <li>Votes and elections wait while entries are being added to the log.
  *   <li>A snapshot's configuration is adopted only while no configuration entry can be applied.
  *   <li>Appends wait while many committed entries are unapplied, because Ratis keeps those entries in memory.
  * </ul>
@@ -65,8 +65,8 @@ public final class AppendSequencer {
     private static final long REQUEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Runs delayed retries on dedicated threads. They must not run on the common pool: a retry may block inside Ratis,
-     * and Ratis needs that pool to write appends. Idle threads end after a second, because nothing stops this executor.
+     * Runs delayed retries on dedicated threads. They must not run on the common pool, because a retry may block
+     * inside Ratis. Idle threads end after a second, because nothing stops this executor.
      */
     private static final Executor RETRY_EXECUTOR = CompletableFuture.delayedExecutor(
             POLL_MILLIS,
@@ -84,7 +84,7 @@ public final class AppendSequencer {
     /** The unanswered heartbeats that may advance the commit index, which Ratis does on another thread. */
     private final AtomicInteger committingHeartbeats = new AtomicInteger();
 
-    /** Held while Ratis validates a request, but not while it writes. Guards the fields below. */
+    /** Held while Ratis validates a request and adds its entries to the log, but not while it writes them. Guards the fields below. */
     private final Lock validationLock = new ReentrantLock();
 
     private final Condition appendFinished = validationLock.newCondition();
@@ -202,11 +202,7 @@ public final class AppendSequencer {
      * @throws IOException if the accepted entries do not reach the log in time
      */
     <T> T whenLogIsComplete(CheckedSupplier<T, IOException> decision) throws IOException {
-        return when(
-                () -> accepted.stream()
-                        .allMatch(each -> each.replica.getRaftLog().contains(each.last())),
-                "this replica takes no part in an election while it appends to its log",
-                decision);
+        return when(() -> true, "this replica takes no part in an election while it appends to its log", decision);
     }
 
     /**
@@ -231,20 +227,25 @@ public final class AppendSequencer {
     private <T> T when(BooleanSupplier condition, String refusal, CheckedSupplier<T, IOException> action)
             throws IOException {
         long start = System.nanoTime();
-        validationLock.lock();
         try {
-            while (!condition.getAsBoolean()) {
-                if (System.nanoTime() - start > REQUEST_WAIT_NANOS) {
-                    throw new IOException(refusal);
-                }
-                var unused = appendFinished.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            // An append may hold the lock for long, if a reader of the log waits for the disk.
+            if (!validationLock.tryLock(REQUEST_WAIT_NANOS, TimeUnit.NANOSECONDS)) {
+                throw new IOException(refusal);
             }
-            return action.get();
+            try {
+                while (!condition.getAsBoolean()) {
+                    if (System.nanoTime() - start > REQUEST_WAIT_NANOS) {
+                        throw new IOException(refusal);
+                    }
+                    var unused = appendFinished.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                }
+                return action.get();
+            } finally {
+                validationLock.unlock();
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while a request waited for appends");
-        } finally {
-            validationLock.unlock();
         }
     }
 
@@ -280,7 +281,8 @@ public final class AppendSequencer {
                 if (next == null || accepted.stream().anyMatch(next::conflictsWith)) {
                     return;
                 }
-                if (!hasCapacity(next)) {
+                if (!next.replica.getInfo().getLifeCycleState().isClosingOrClosed()
+                        && (!hasCapacity(next) || repeatsUnflushed(next))) {
                     scheduleRetry();
                     return;
                 }
@@ -302,11 +304,16 @@ public final class AppendSequencer {
      * commit them.
      */
     private boolean hasCapacity(Append next) {
-        DivisionInfo info = next.replica.getInfo();
-        long applied = info.getLastAppliedIndex();
-        return info.getLifeCycleState().isClosingOrClosed()
-                || unapplied.bytesAfter(applied) <= unappliedBytesMax(next.server)
+        long applied = next.replica.getInfo().getLastAppliedIndex();
+        return unapplied.bytesAfter(applied) <= unappliedBytesMax(next.server)
                 || applied >= next.replica.getRaftLog().getLastCommittedIndex();
+    }
+
+    /** Such entries remain from a failed write, or from this replica's own time as the leader. */
+    private static boolean repeatsUnflushed(Append next) {
+        RaftLog log = next.replica.getRaftLog();
+        long lastRepeated = Math.min(next.last().getIndex(), log.getNextIndex() - 1);
+        return next.firstIndex() <= lastRepeated && log.getFlushIndex() < lastRepeated;
     }
 
     /** Returns the limit on unapplied bytes, which equals the size of Ratis's segment cache. */
@@ -342,9 +349,7 @@ public final class AppendSequencer {
     }
 
     private void finishWhenAnswered(Append append, CompletableFuture<AppendEntriesReplyProto> answer) {
-        // If the future has already failed, Ratis rejected the append without writing anything. Unlike a failed write,
-        // that does not require the log to be reopened.
-        boolean isRefused = answer.isCompletedExceptionally();
+        boolean hasFailedAtOnce = answer.isCompletedExceptionally();
         var unused = answer.whenComplete((reply, failure) -> {
             // Remove the append before replying. Otherwise the leader's next heartbeat could find the append still
             // unfinished, and its commit index would be ignored.
@@ -354,8 +359,9 @@ public final class AppendSequencer {
             } else {
                 append.reply.completeExceptionally(failure);
                 Throwable cause = JavaUtils.unwrapCompletionException(failure);
-                // Ratis logs no Error, and may be left in any state by one.
-                if (!isRefused || cause instanceof Error) {
+                // Ratis refuses a request with an IOException, before it changes anything. After any other failure, its
+                // log may be in any state.
+                if (!(hasFailedAtOnce && Throwables.getRootCause(cause) instanceof IOException)) {
                     onAppendFailure.accept(cause);
                 }
             }

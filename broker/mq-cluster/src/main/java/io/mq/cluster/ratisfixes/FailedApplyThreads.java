@@ -12,7 +12,7 @@ import org.apache.ratis.util.Daemon;
 import org.apache.ratis.util.MemoizedSupplier;
 
 /**
- * Stops an apply thread that fails while its division is closing. Ratis 3.2.2 waits for that thread to apply all
+ * Stops an apply thread that fails while its division is closing. Ratis waits for that thread to apply all
  * committed entries, and the failed thread spins until it is stopped, so neither would ever end.
  *
  * <p>For example, a full disk makes Ratis close the log when entry 10 is committed and entry 8 is being applied. If mq

@@ -27,7 +27,7 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * {@linkplain AppendSequencer orders appends}, applies the {@link RollbackGuard}, and rejects requests while a log is
  * opening or closing.
  *
- * <p>The wrapper also rejects requests addressed to a different peer id, which Ratis 3.2.2 does not check. This matters
+ * <p>The wrapper also rejects requests addressed to a different peer id, which Ratis does not check. This matters
  * when a node loses its data and restarts at the same address with a new peer id. The leader keeps sending requests for
  * the old peer id until the Raft configuration has changed. If the new replica accepted those requests, it would start
  * an election before it is a voter, be rejected, and shut down.

@@ -1,5 +1,8 @@
 package io.mq.cluster.ratisfixes;
 
+import java.util.Optional;
+import org.apache.ratis.server.protocol.TermIndex;
+
 /**
  * The state machine's hooks for {@link RetryingAppender} and {@link GuardedServer}.
  *
@@ -17,7 +20,7 @@ public interface ReplicationHooks {
 
     /**
      * Returns whether requests from other replicas are accepted. Requests must be rejected while the log is being
-     * opened, because Ratis 3.2.2 fails to open a log that receives a request at that time.
+     * opened, because Ratis fails to open a log that receives a request at that time.
      */
     boolean isTakingRequests();
 
@@ -26,6 +29,9 @@ public interface ReplicationHooks {
 
     /** Returns the first entry that a new replica may replay. It must fetch the earlier ones as a snapshot. */
     long firstReplayableIndex();
+
+    /** Returns the term and index of a committed entry, even if it has been purged, or empty if it is too old. */
+    Optional<TermIndex> findCommitted(long index);
 
     /** Reports that the entries from this index on could not be read for a follower, and that the error lasts. */
     void onUnreadable(long index, Throwable cause);

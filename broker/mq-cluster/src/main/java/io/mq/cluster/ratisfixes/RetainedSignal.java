@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Wakes one thread, even if the signal arrives just before the thread waits. Ratis 3.2.2 drops such a signal, so an
+ * Wakes one thread, even if the signal arrives just before the thread waits. Ratis drops such a signal, so an
  * appender that has just found no work would leave a new entry unsent until its next heartbeat.
  */
 final class RetainedSignal extends AwaitForSignal {

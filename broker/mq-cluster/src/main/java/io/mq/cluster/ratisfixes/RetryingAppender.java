@@ -21,14 +21,14 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.DataQueue;
 
 /**
- * Sends a leader's Raft log to one follower, and notifies the follower of commits immediately. Works around six
- * problems in Ratis 3.2.2:
+ * Sends a leader's Raft log to one follower, and tells it of awaited commits immediately. Works around these
+ * problems in Ratis:
  *
  * <ul>
- *   <li>The appender fails if it reads a purged entry, and is never restarted (RATIS-2499). The appender first checks
- *     that the follower's next entry exists, but a reply from a reconnected follower can change the next index before
- *     the read. The follower would receive nothing more from this leader. This class discards the failed request,
- *     retries, and remembers the follower's position.
+ *   <li>The appender fails if it cannot read an entry. Ratis replaces it at once, with one that has forgotten the
+ *     follower's position. This class discards the failed request, pauses and retries.
+ *   <li>A follower that needs the log's first entry would fetch a snapshot, because the term of the entry before it is
+ *     purged. This class asks the state machine for that term.
  *   <li>Replies are lost when a connection breaks. Ratis learns the follower's position only from replies to appends,
  *     not from heartbeats. If no further entry is appended, the last publish could therefore wait forever. This class
  *     resends unacknowledged entries.
@@ -64,6 +64,9 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** How long appends may withhold a commit that no client awaits at the follower. */
+    private static final long COMMIT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final long term;
     private final ChunkedEntrySender chunks;
     private final AwaitForSignal signal = new RetainedSignal(this);
@@ -78,6 +81,9 @@ final class RetryingAppender extends GrpcLogAppender {
      * The lowest index that this appender has sent. This field and those below are confined to the appender's thread.
      */
     private long firstSent = Long.MAX_VALUE;
+
+    /** When an append last carried the current commit index. */
+    private long commitSentNanos = System.nanoTime() - COMMIT_DELAY_NANOS;
 
     /** When the appender first noticed that a reply seems lost, or 0 if no reply is missing. */
     private long lostNanos;
@@ -124,7 +130,7 @@ final class RetryingAppender extends GrpcLogAppender {
      * {@inheritDoc}
      *
      * <p>Ratis repeats this request while the follower fetches a snapshot. This override pauses before each repeat,
-     * because Ratis would send up to 1,000 per second for the whole transfer.
+     * because Ratis would repeat it without a pause for the whole transfer.
      */
     @Override
     public InstallSnapshotRequestProto newInstallSnapshotNotificationRequest(TermIndex firstAvailable) {
@@ -157,6 +163,16 @@ final class RetryingAppender extends GrpcLogAppender {
     }
 
     @Override
+    public TermIndex getPrevious(long nextIndex) {
+        TermIndex previous = super.getPrevious(nextIndex);
+        return previous == null
+                        && nextIndex == getRaftLog().getStartIndex()
+                        && getServer().getStateMachine() instanceof ReplicationHooks hooks
+                ? hooks.findCommitted(nextIndex - 1).orElse(null)
+                : previous;
+    }
+
+    @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean isHeartbeat)
             throws RaftLogIOException {
         AppendEntriesRequestProto request = nextRequest(callId, isHeartbeat);
@@ -171,18 +187,26 @@ final class RetryingAppender extends GrpcLogAppender {
         boolean isAppending = hasPendingDataRequests();
         if (isHeartbeat && isAppending && getHeartbeatWaitTimeMs() > 0) {
             // At the limit of outstanding appends, Ratis sends a heartbeat instead of the waiting entries, and another
-            // after each reply. That would load a follower with up to 1,000 requests per second just when it is slow.
+            // after each reply. That would load a follower with more requests just when it is slow.
             return null;
         }
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, isHeartbeat || isUnresponsive());
         if (request != null && isOutdated(request, getFollower().getNextIndex())) {
             return null;
         }
-        if (request != null && (request.getEntriesCount() > 0 || !isAppending)) {
-            commitSent = committed;
-        }
         if (request == null || request.getEntriesCount() == 0) {
+            if (request != null && !isAppending) {
+                commitSent = committed;
+            }
             return request;
+        }
+        if (mayWithholdCommit(request)) {
+            request = request.toBuilder()
+                    .setLeaderCommit(Math.min(commitSent, request.getLeaderCommit()))
+                    .build();
+        } else {
+            commitSent = committed;
+            commitSentNanos = System.nanoTime();
         }
         firstSent = Math.min(firstSent, request.getEntries(0).getIndex());
         AppendEntriesRequestProto whole = Payloads.inlined(request);
@@ -195,6 +219,16 @@ final class RetryingAppender extends GrpcLogAppender {
         } catch (IOException e) {
             throw new RaftLogIOException("an entry cannot be read: %s".formatted(e.getMessage()), e);
         }
+    }
+
+    /**
+     * A new commit index wakes the follower's apply thread, which costs more than applying a small entry. Large entries
+     * are applied at once, to free their memory.
+     */
+    private boolean mayWithholdCommit(AppendEntriesRequestProto append) {
+        return commitAwaited <= commitSent
+                && System.nanoTime() - commitSentNanos < COMMIT_DELAY_NANOS
+                && append.getSerializedSize() < Payloads.BYTES_MIN;
     }
 
     /** Returns whether the follower's next index has changed while the request was built. */
@@ -309,6 +343,11 @@ final class RetryingAppender extends GrpcLogAppender {
             // No other method can lower the match index.
             getFollower().setSnapshotIndex(replyNextIndex - 1);
         }
+        // Ratis counts a rejection as a failure, and pauses longer after each. A follower may have to reject one
+        // request
+        // per obsolete entry, so each gets the pause of a first failure.
+        getFollower().getErrorState().updateErrorCount(false);
+        getFollower().getErrorState().updateErrorCount(true);
         return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
     }
 

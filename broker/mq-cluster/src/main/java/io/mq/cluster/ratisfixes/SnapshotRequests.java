@@ -14,7 +14,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * Passes a leader's install-snapshot requests to one follower's Raft log, one at a time.
  *
- * <p>For each request, Ratis 3.2.2 replaces the follower's Raft configuration with the leader's and rewrites
+ * <p>For each request, Ratis replaces the follower's Raft configuration with the leader's and rewrites
  * {@code raft-meta.conf}, without a lock. The apply thread writes that file too. All writers share one temporary file, so
  * concurrent ones can leave an empty file or a mix of two configurations.
  *

@@ -1,5 +1,5 @@
 /**
- * Workarounds for problems in Apache Ratis 3.2.2. Ratis loads {@link io.mq.cluster.ratisfixes.PatchedRpc} by name, so
+ * Workarounds for problems in Apache Ratis. Ratis loads {@link io.mq.cluster.ratisfixes.PatchedRpc} by name, so
  * this module must be a library of the EAR, where it shares a class loader with Ratis.
  */
 package io.mq.cluster.ratisfixes;

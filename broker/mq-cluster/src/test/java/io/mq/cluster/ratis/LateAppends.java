@@ -4,37 +4,50 @@ import io.mq.cluster.ratis.ReplicaGroup.Replica;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ExecutionException;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
+import org.apache.ratis.util.UncheckedAutoCloseable;
 
 /**
- * Delays one follower's log writes, as a busy common pool would. Ratis runs these writes as a chain of futures on that
- * pool, and this class inserts an incomplete future into the chain.
- *
- * <p>Blocking the pool itself would delay every test in the process. It would also have no effect on two cores, where
- * the JDK does not use the common pool.
+ * Delays the thread that writes and truncates one replica's log, as a slow disk would. That thread starts a timer before
+ * each task, so this class replaces its metrics.
  */
 final class LateAppends {
 
     private LateAppends() {}
 
-    /**
-     * Holds back the replica's log writes until {@code release} completes. The replica still accepts appends in the
-     * meantime.
-     */
-    @SuppressWarnings("unchecked") // The cast matches the private field's type in Ratis 3.2.2.
+    /** Holds back the replica's log writes until {@code release} completes. The replica still accepts appends. */
     static void holdUntil(Replica replica, CompletableFuture<Void> release) throws IOException {
-        Object indices = field(replica.division(), "appendLogTermIndices");
-        var chain = (AtomicReference<CompletableFuture<Void>>) field(indices, "future");
-        var unused = chain.updateAndGet(last -> last.thenCompose(written -> release));
+        try {
+            Object log = replica.division().getRaftLog();
+            Object worker = field(log, "fileLogWorker").get(log);
+            Field metrics = field(worker, "raftLogMetrics");
+            SegmentedRaftLogMetrics former = (SegmentedRaftLogMetrics) metrics.get(worker);
+            metrics.set(worker, new SegmentedRaftLogMetrics(replica.division().getMemberId()) {
+                @Override
+                public UncheckedAutoCloseable startTaskExecutionTimer(Class<?> task) {
+                    await(release);
+                    return former.startTaskExecutionTimer(task);
+                }
+            });
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Ratis writes its log in another way", e);
+        }
     }
 
-    private static Object field(Object owner, String name) {
+    private static void await(CompletableFuture<Void> release) {
         try {
-            Field field = owner.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(owner);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this version of Ratis chains its appends in another way", e);
+            release.get();
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
         }
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 }

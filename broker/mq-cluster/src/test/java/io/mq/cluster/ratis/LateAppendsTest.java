@@ -14,8 +14,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -29,6 +31,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +54,7 @@ class LateAppendsTest {
     @TempDir
     private Path directory;
 
-    private final CompletableFuture<Void> pool = new CompletableFuture<>();
+    private final CompletableFuture<Void> disk = new CompletableFuture<>();
 
     private ReplicaGroup group;
     private String leader;
@@ -85,7 +88,7 @@ class LateAppendsTest {
 
     @AfterEach
     void stopReplicas() {
-        pool.complete(null);
+        disk.complete(null);
         group.close();
     }
 
@@ -146,7 +149,7 @@ class LateAppendsTest {
         long index = end.getIndex() + 1;
         long term = end.getTerm() + 2;
         assertSuccess(appendAtEnd(term - 1, obsolete, end.getIndex()));
-        LateAppends.holdUntil(follower, pool);
+        LateAppends.holdUntil(follower, disk);
         CompletableFuture<AppendEntriesReplyProto> replacing = appendAtEnd(term, committed, index);
         TermIndex accepted = TermIndex.valueOf(term, index);
 
@@ -161,7 +164,7 @@ class LateAppendsTest {
                 .as("after a heartbeat")
                 .isEqualTo(end.getIndex());
 
-        pool.complete(null);
+        disk.complete(null);
         assertSuccess(replacing);
         await().atMost(SOON).until(() -> follower.machine().lastIndex() == index);
         assertThat(follower.machine().applied()).containsExactly("obsolete", "committed", "committed");
@@ -189,22 +192,31 @@ class LateAppendsTest {
      * acknowledge the entry to the old leader. The old leader would commit an entry that the new leader does not have.
      */
     @Test
-    void followerRejectsElectionsUntilAcceptedEntriesAreWritten() throws IOException {
-        LateAppends.holdUntil(follower, pool);
-        CompletableFuture<AppendEntriesReplyProto> late = appendAtEnd(end.getTerm() + 1, committed, end.getIndex());
+    void followerRejectsElectionsUntilAcceptedEntriesAreWritten() throws Exception {
+        FutureTask<CompletableFuture<AppendEntriesReplyProto>> late =
+                new FutureTask<>(() -> appendAtEnd(end.getTerm() + 1, committed, end.getIndex()));
         RequestVoteRequestProto vote = RequestVoteRequestProto.newBuilder()
                 .setServerRequest(head())
                 .setCandidateTerm(end.getTerm() + 2)
                 .setCandidateLastEntry(end.toProto())
                 .build();
 
-        assertThatIOException().isThrownBy(() -> server.requestVote(vote)).withMessageContaining("while it appends");
-        assertThatIOException()
-                .isThrownBy(() -> follower.membership().startElection(leader))
-                .withMessageContaining("while it appends");
+        // The append passes its validation, and then waits for the log's write lock.
+        try (var unused = ((RaftLogBase) follower.division().getRaftLog()).readLock()) {
+            Thread appending = new Thread(late);
+            appending.start();
+            await().atMost(SOON)
+                    .until(() -> Arrays.toString(appending.getStackTrace()).contains("writeLock"));
 
-        pool.complete(null);
-        assertSuccess(late);
+            assertThatIOException()
+                    .isThrownBy(() -> server.requestVote(vote))
+                    .withMessageContaining("while it appends");
+            assertThatIOException()
+                    .isThrownBy(() -> follower.membership().startElection(leader))
+                    .withMessageContaining("while it appends");
+        }
+
+        assertSuccess(late.get());
         assertThat(server.requestVote(vote).getServerReply().getSuccess()).isFalse();
     }
 }

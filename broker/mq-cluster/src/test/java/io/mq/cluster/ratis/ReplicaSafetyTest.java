@@ -273,7 +273,7 @@ class ReplicaSafetyTest {
         channel.shutdownNow();
     }
 
-    /** After one failed append, Ratis fails every later append with the same error until the log is reopened. */
+    /** A failed append may have changed the log or the configuration in part. */
     @Test
     void followerReopensLogAndCatchesUpAfterFailedAppend() throws IOException {
         Replica leader = group.leader();

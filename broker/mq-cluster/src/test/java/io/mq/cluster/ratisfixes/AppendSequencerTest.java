@@ -78,6 +78,9 @@ class AppendSequencerTest {
 
     private volatile long committed;
 
+    /** Makes the log end after the commit index, which is also the flush index. */
+    private volatile long unflushed;
+
     private volatile LifeCycle.State state = LifeCycle.State.RUNNING;
 
     private final Object info = Proxy.newProxyInstance(
@@ -86,7 +89,12 @@ class AppendSequencerTest {
             (proxy, method, arguments) -> method.getName().equals("getLifeCycleState") ? state : (Object) applied);
 
     private final Object log = Proxy.newProxyInstance(
-            getClass().getClassLoader(), new Class<?>[] {RaftLog.class}, (proxy, method, arguments) -> committed);
+            getClass().getClassLoader(),
+            new Class<?>[] {RaftLog.class},
+            (proxy, method, arguments) -> switch (method.getName()) {
+                case "getNextIndex" -> committed + unflushed;
+                default -> committed;
+            });
 
     private final Object replica = Proxy.newProxyInstance(
             getClass().getClassLoader(),
@@ -149,6 +157,18 @@ class AppendSequencerTest {
 
     private CompletableFuture<AppendEntriesReplyProto> append(int first, int last) throws IOException {
         return server.appendEntriesAsync(request(first, last).build());
+    }
+
+    /** A former leader's own entries reach its log without an append. */
+    @Test
+    void appendThatRepeatsUnflushedEntriesWaitsForTheirFsync() throws IOException {
+        unflushed = 3;
+
+        var unused = append(1, 2);
+
+        assertThat(passed).isEmpty();
+        committed = 2;
+        await().atMost(SOON).until(() -> passed.size() == 1);
     }
 
     @Test
