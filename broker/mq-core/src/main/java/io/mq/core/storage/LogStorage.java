@@ -26,10 +26,13 @@ public record LogStorage(
     /** The size of the write buffer. At this size, the system call costs little compared with copying the data. */
     private static final int WRITE_BUFFER_BYTES = 256 << 10;
 
+    /** Enough to remember the file positions of 200,000 small batches. */
+    private static final int POSITIONS_BYTES_MAX = 2 << 20;
+
     /** @param tailBytesMax the capacity of the in-memory cache of the newest batches */
     public static LogStorage on(Disk disk, int openFilesMax, long tailBytesMax) {
         return new LogStorage(
-                new OpenFiles(disk, openFilesMax),
+                new OpenFiles(disk, openFilesMax, Math.min(POSITIONS_BYTES_MAX, tailBytesMax / 2)),
                 ByteBuffer.allocateDirect(WRITE_BUFFER_BYTES),
                 new DirectWriter(),
                 new TailCache(tailBytesMax),

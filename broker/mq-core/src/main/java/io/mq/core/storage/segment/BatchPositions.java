@@ -18,11 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Thread-safe.
  */
 final class BatchPositions {
-    /** Enough for about 200,000 small batches. */
-    private static final long BYTES_MAX = 2 << 20;
-
     private static final int RUN_HEAP_BYTES = 150;
 
+    private final long bytesMax;
     private final AtomicLong segments = new AtomicLong();
 
     /** This field and the next two are guarded by {@code this}. */
@@ -67,6 +65,11 @@ final class BatchPositions {
         }
     }
 
+    /** @param bytesMax the heap to use, of which a batch takes about 10 bytes */
+    BatchPositions(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
     /** Returns the number under which a segment stores its positions. */
     long addSegment() {
         return segments.incrementAndGet();
@@ -87,7 +90,7 @@ final class BatchPositions {
             oldestFirst.add(key);
         }
         bytes += run.heapBytes() - (replaced == null ? 0 : replaced.heapBytes());
-        while (bytes > BYTES_MAX) {
+        while (bytes > bytesMax) {
             bytes -= runs.remove(oldestFirst.remove()).heapBytes();
         }
     }

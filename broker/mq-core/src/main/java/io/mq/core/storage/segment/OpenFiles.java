@@ -21,6 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class OpenFiles implements Closeable {
 
+    private static final int FEW_POSITIONS_BYTES = 64 << 10;
+
     private final Disk disk;
     private final int openMax;
 
@@ -30,11 +32,17 @@ public final class OpenFiles implements Closeable {
     /** The evicted files whose fsync may not have ended yet. */
     private final Set<Lease> evicting = ConcurrentHashMap.newKeySet();
 
-    private final BatchPositions positions = new BatchPositions();
+    private final BatchPositions positions;
 
     private volatile IOException failedForce;
 
     public OpenFiles(Disk disk, int openMax) {
+        this(disk, openMax, FEW_POSITIONS_BYTES);
+    }
+
+    /** @param positionsBytesMax the heap for the {@link BatchPositions} of the segments among the files */
+    public OpenFiles(Disk disk, int openMax, long positionsBytesMax) {
+        this.positions = new BatchPositions(positionsBytesMax);
         this.disk = disk;
         this.openMax = openMax;
     }
