@@ -37,11 +37,12 @@
     <module>mq-server</module>
     <module>testing/mq-testkit</module>
     <module>testing/mq-chaos</module>
-    <module>testing/mq-system-tests</module>
     <module>testing/mq-bench-artemis</module>
     <module>testing/mq-bench-kafka</module>
     <module>testing/mq-bench</module>
     <module>packaging/mq-dist</module>
+    <!-- Last, because packaging uses one core, as do the first unit tests that run beside it. -->
+    <module>testing/mq-system-tests</module>
   </modules>
 
   <properties>

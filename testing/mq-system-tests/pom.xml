@@ -224,6 +224,13 @@
         </dependency>
         <dependency>
           <groupId>io.mq</groupId>
+          <artifactId>mq-ejb</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.mq</groupId>
           <artifactId>mq-core</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>

@@ -30,6 +30,12 @@ public final class TemplateCheckpointStore implements CheckpointStore {
         this.store = DerbyCheckpointStore.open(directory);
     }
 
+    /** Like {@link DerbyCheckpointStore#withoutLog}. */
+    public static CheckpointStore.Opener withoutLog() {
+        DerbySystem.discardLog();
+        return TemplateCheckpointStore::new;
+    }
+
     private void createIfMissing() throws IOException {
         if (!store.exists()) {
             create(directory.resolve(DerbyCheckpointStore.DATABASE));

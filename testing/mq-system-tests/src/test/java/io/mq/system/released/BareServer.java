@@ -10,6 +10,7 @@ import io.mq.core.broker.BrokerStatus;
 import io.mq.core.broker.shard.BrokerPlatform;
 import io.mq.core.file.NioDisk;
 import io.mq.core.session.SessionPlatform;
+import io.mq.ejb.derby.DerbyCheckpointStore;
 import io.mq.testkit.process.ServerOptions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +44,8 @@ final class BareServer {
             RestNode node = RestNode.launch(
                     options,
                     SessionPlatform.real(),
-                    metrics -> BrokerPlatform.real(NioDisk.withDirectIo(metrics::wroteWithDirectIo), metrics));
+                    metrics -> BrokerPlatform.real(NioDisk.withDirectIo(metrics::wroteWithDirectIo), metrics),
+                    DerbyCheckpointStore.withoutLog());
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node)));
             node.web().addPage("/health/ready", new Readiness(node.broker().status()));
             System.out.printf(

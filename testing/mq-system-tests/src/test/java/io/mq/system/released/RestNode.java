@@ -8,6 +8,7 @@ import io.mq.cluster.peer.ClusterIdentity;
 import io.mq.core.broker.Broker;
 import io.mq.core.broker.BrokerConfig;
 import io.mq.core.broker.shard.BrokerPlatform;
+import io.mq.core.checkpoint.CheckpointStore;
 import io.mq.core.config.Configuration;
 import io.mq.core.config.NodeSettings;
 import io.mq.core.config.ProcessSource;
@@ -16,7 +17,7 @@ import io.mq.core.session.SessionPlatform;
 import io.mq.core.session.Sessions;
 import io.mq.core.session.auth.ExternalUsers;
 import io.mq.core.tls.NodeTls;
-import io.mq.ejb.derby.DerbyCheckpointStore;
+import io.mq.ejb.derby.TemplateCheckpointStore;
 import io.mq.ejb.monitoring.BrokerMetrics;
 import io.mq.ejb.startup.BrokerServices;
 import io.mq.grpc.GrpcServer;
@@ -48,13 +49,16 @@ public final class RestNode implements Closeable {
     /** The heap size for the memory budget, which is that of the tests' servers. */
     private static final long HEAP_BYTES = 256L << 20;
 
+    private final CheckpointStore.Opener checkpoints;
     private final Closer parts = Closer.create();
     private Broker broker;
     private WebFixture web;
     private volatile Addresses addresses;
     private AtomicReference<InstantSource> adjustableClock;
 
-    private RestNode() {}
+    private RestNode(CheckpointStore.Opener checkpoints) {
+        this.checkpoints = checkpoints;
+    }
 
     /** Starts a node with a server's settings and arguments, and waits until it is ready. */
     public static RestNode start(ServerOptions options) throws IOException {
@@ -88,13 +92,20 @@ public final class RestNode implements Closeable {
 
     private static RestNode launch(ServerOptions options, InstantSource clock, SessionPlatform system)
             throws IOException {
-        return launch(options, system, metrics -> withClocks(BrokerPlatform.real(metrics), clock, system.nanoClock()));
+        return launch(
+                options,
+                system,
+                metrics -> withClocks(BrokerPlatform.real(metrics), clock, system.nanoClock()),
+                TemplateCheckpointStore.withoutLog());
     }
 
     static RestNode launch(
-            ServerOptions options, SessionPlatform system, Function<BrokerMetrics, BrokerPlatform> platform)
+            ServerOptions options,
+            SessionPlatform system,
+            Function<BrokerMetrics, BrokerPlatform> platform,
+            CheckpointStore.Opener checkpoints)
             throws IOException {
-        RestNode node = new RestNode();
+        RestNode node = new RestNode(checkpoints);
         try {
             node.open(options, system, platform);
             return node;
@@ -156,11 +167,11 @@ public final class RestNode implements Closeable {
         BrokerConfig config = BrokerConfig.from(configuration, HEAP_BYTES);
         if (cluster.isEmpty()) {
             ClusterIdentity.requireNone(platform.disk(), config.dataDirectory());
-            return Broker.open(config, platform, DerbyCheckpointStore.withoutLog());
+            return Broker.open(config, platform, checkpoints);
         }
         ClusterNode member = new ClusterNode(cluster.get(), JGroupsPeers::connect, () -> addresses != null);
         parts.register(member);
-        return Broker.open(config, platform, DerbyCheckpointStore.withoutLog(), member);
+        return Broker.open(config, platform, checkpoints, member);
     }
 
     static Configuration configuration(ServerOptions options) {
