@@ -202,7 +202,8 @@ class LateAppendsTest {
                 .build();
 
         // The append passes its validation, and then waits for the log's write lock.
-        try (var unused = ((RaftLogBase) follower.division().getRaftLog()).readLock()) {
+        var reading = ((RaftLogBase) follower.division().getRaftLog()).readLock();
+        try (reading) {
             Thread appending = new Thread(late);
             appending.start();
             await().atMost(SOON)

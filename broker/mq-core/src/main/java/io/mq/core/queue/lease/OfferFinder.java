@@ -2,6 +2,7 @@ package io.mq.core.queue.lease;
 
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.BacklogSummary;
+import io.mq.core.memory.DirtySet;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.group.RetryPolicy;
 import io.mq.core.message.topic.Topic;
@@ -15,8 +16,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -36,7 +35,7 @@ final class OfferFinder {
     private final Function<QueueId, PartitionSource> newSource;
     private final Map<Integer, PartitionSource> sources = new HashMap<>();
     private final Map<Backlog, BacklogSummary> toBypass = new LinkedHashMap<>();
-    private final Set<Integer> changed = ConcurrentHashMap.newKeySet();
+    private final DirtySet<Integer> changed = new DirtySet<>();
 
     /** The partitions that the next round examines even if it has enough offers, because they affect the others. */
     private final BitSet watched = new BitSet();
@@ -103,11 +102,10 @@ final class OfferFinder {
             Arrays.fill(emptyUntil, known, emptyUntil.length, NOT_EMPTY);
             IntStream.range(known, emptyUntil.length).forEach(added -> checkPriorities(topic, added));
         }
-        for (Integer partition : changed) {
-            changed.remove(partition);
+        changed.drain(partition -> {
             watched.set(partition);
             checkPriorities(topic, partition);
-        }
+        });
         boolean isFull = isFullRoundDue;
         if (isFull) {
             isFullRoundDue = false;

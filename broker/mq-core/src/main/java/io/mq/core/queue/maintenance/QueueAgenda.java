@@ -1,5 +1,6 @@
 package io.mq.core.queue.maintenance;
 
+import io.mq.core.memory.DirtySet;
 import io.mq.core.message.PartitionId;
 import io.mq.core.message.QueueId;
 import io.mq.core.message.topic.Topic;
@@ -9,7 +10,6 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
@@ -26,7 +26,7 @@ public final class QueueAgenda {
 
     private final StateView state;
     private final Map<QueueId, Long> visitAt = new ConcurrentHashMap<>();
-    private final Set<PartitionId> changedPartitions = ConcurrentHashMap.newKeySet();
+    private final DirtySet<PartitionId> changedPartitions = new DirtySet<>();
     private Iterator<Topic> unsweptTopics = Collections.emptyIterator();
     private Iterator<PartitionId> unsweptPartitions = Collections.emptyIterator();
 
@@ -40,8 +40,7 @@ public final class QueueAgenda {
     }
 
     public void changed(PartitionId partition) {
-        // A lookup takes no lock, and most appends find their partition already there.
-        if (!partition.isSide() && !changedPartitions.contains(partition)) {
+        if (!partition.isSide()) {
             changedPartitions.add(partition);
         }
     }
@@ -59,10 +58,7 @@ public final class QueueAgenda {
 
     /** Removes and returns the queues to visit now. They may have been deleted. */
     List<QueueId> takeDue(long now) {
-        for (PartitionId partition : changedPartitions) {
-            changedPartitions.remove(partition);
-            addQueuesOf(partition);
-        }
+        changedPartitions.drain(this::addQueuesOf);
         sweep();
         List<QueueId> due = new ArrayList<>();
         visitAt.forEach((queue, millis) -> {

@@ -2,15 +2,14 @@ package io.mq.core.state.queue;
 
 import io.mq.core.backlog.Backlog;
 import io.mq.core.backlog.Footprint;
+import io.mq.core.memory.DirtySet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Sums the footprints of a shard's backlogs, and measures only those that have changed. Thread-safe. */
 final class FootprintTotal {
-    private final Set<Backlog> changed = ConcurrentHashMap.newKeySet();
+    private final DirtySet<Backlog> changed = new DirtySet<>();
 
     /** This field and the next are guarded by {@code this}. */
     private final Map<Backlog, Footprint> measured = new HashMap<>();
@@ -28,12 +27,11 @@ final class FootprintTotal {
     }
 
     synchronized Footprint get() {
-        for (Backlog backlog : changed) {
-            changed.remove(backlog);
+        changed.drain(backlog -> {
             Footprint now = backlog.footprint();
             total = total.plus(now);
             subtract(measured.put(backlog, now));
-        }
+        });
         return total;
     }
 
@@ -42,7 +40,7 @@ final class FootprintTotal {
     }
 
     synchronized void clear() {
-        changed.clear();
+        changed.drain(backlog -> {});
         measured.clear();
         total = Footprint.NONE;
     }
