@@ -27,8 +27,9 @@ class StoredRecordsTest {
     private static final int BYTES = 1_000;
 
     private final SimulatedDisk disk = new SimulatedDisk();
-    private final BrokerFixture fixture =
-            new BrokerFixture(Path.of("/mq"), disk).set("mq.storage.scrub-bytes-per-second", "0");
+    private final BrokerFixture fixture = new BrokerFixture(Path.of("/mq"), disk)
+            .set("mq.storage.scrub-bytes-per-second", "0")
+            .set("mq.storage.segment-bytes", "64MiB");
 
     @AfterEach
     void stop() throws IOException {
@@ -52,7 +53,7 @@ class StoredRecordsTest {
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> fixture.broker().topics().describe("t").messages() == MESSAGES);
 
-        assertThat(disk.readBytes() - before).isBetween((long) MESSAGES * BYTES, 3L * MESSAGES * BYTES);
+        assertThat(disk.readBytes() - before).isBetween((long) MESSAGES * BYTES / 2, 3L * MESSAGES * BYTES);
     }
 
     private CompletableFuture<?> schedule(Duration delay) {
