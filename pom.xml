@@ -48,7 +48,7 @@
   <properties>
     <!-- Test JVMs spend much of their time on loading classes and on page faults. Huge pages are optional, so a system
          without them gets neither an error nor a warning. On two cores, CompletableFuture would start a thread for each
-         task, such as each Raft append, so the common pool gets the size that the server gives it there. -->
+         task, so the common pool gets the size that the server gives it there. -->
     <test.jvm>-XX:+UseSerialGC -Xms256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off -XX:+UseTransparentHugePages -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm>
     <!-- Test JVMs exit too soon to benefit from the optimizing compiler, and they share only a few cores.
          Turning that compiler off also shrinks the code cache to 48 MB, so the usual size is set again.

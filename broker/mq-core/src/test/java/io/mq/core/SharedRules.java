@@ -25,7 +25,7 @@ public final class SharedRules {
             .orShould()
             .dependOnClassesThat()
             .belongToAnyOf(ForkJoinPool.class)
-            .because("Ratis needs the common pool for every append of a follower");
+            .because("libraries and other applications in the server need its few threads");
 
     /** The classes that change the JVM only if {@code StartupReport.hasLauncher()}, or that undo a library's change. */
     private static final String MAY_CHANGE_THE_JVM = ".*\\.(StartupReport|LogLevel|S3Connection|RatisGlobals)";

@@ -45,7 +45,7 @@ final class RatisProperties {
         EntryLimits.set(properties, config.entryBytesMax(), stored);
         sizes(properties, config.shards());
         times(properties, config.electionTimeout());
-        appends(properties);
+        appends(properties, config.electionTimeout());
         // Allow a membership change in which half of the replicas are new, which Ratis rejects by default. A two-node
         // cluster needs such a change to replace a replica that has lost its data.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
@@ -83,7 +83,7 @@ final class RatisProperties {
     /** Limits Ratis's memory use. With the defaults, a node with four shards exhausts a 512 MB heap. */
     private static void sizes(RaftProperties properties, int shards) {
         // Allow only two outstanding appends per follower. A follower that is catching up holds them all in memory.
-        // More appends would not speed it up, because it writes one at a time.
+        // More appends would not speed it up, because one thread writes them.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 2);
         // Keep the segments and their cache small. If a follower needs a segment that is no longer cached, Ratis reads
         // it from disk again.
@@ -118,12 +118,13 @@ final class RatisProperties {
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
     }
 
-    private static void appends(RaftProperties properties) {
+    private static void appends(RaftProperties properties, Duration electionTimeout) {
         // By default, Ratis leaves 1 ms between two requests to a follower, which triples the latency at 1,000 per
         // second.
         Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-        // Always pause after a failure. Ratis's default policy stops pausing after a thousand.
-        Log.Appender.setRetryPolicy(properties, "1ms,1, 10ms,10, 200ms,20, 1s,1000000000");
+        // Always pause after a failure, which Ratis's default policy stops doing after a thousand. No reply ends a
+        // pause, so it must be too short for a returning follower to start an election.
+        Log.Appender.setRetryPolicy(properties, "1ms,1, 10ms,10, " + electionTimeout.toMillis() / 4 + "ms,1000000000");
         // A follower adds entries to its log on the thread that receives them. AppendSequencer relies on that.
         Log.setAppendEntriesComposeEnabled(properties, false);
     }

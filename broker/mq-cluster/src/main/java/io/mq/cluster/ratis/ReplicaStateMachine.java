@@ -307,7 +307,7 @@ final class ReplicaStateMachine extends BaseStateMachine
     }
 
     private void onAppendFailure(Throwable why) {
-        // Report only the first failure, because after it Ratis fails every later append too.
+        // Report only the first failure, because every later append fails too.
         if (appendFailure.compareAndSet(null, why)) {
             context.events.changed();
         }
@@ -387,6 +387,11 @@ final class ReplicaStateMachine extends BaseStateMachine
             }
         }
         return division;
+    }
+
+    @Override
+    public boolean areCommitsAwaited() {
+        return context.followersAwaitCommits;
     }
 
     @Override

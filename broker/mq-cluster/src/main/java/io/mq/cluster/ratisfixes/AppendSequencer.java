@@ -18,6 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
@@ -31,12 +32,13 @@ import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Orders the requests that one follower's Raft log receives. Ratis validates an append under its lock, but adds the
- * entries to the log after releasing it, and writes them later still. It also acknowledges an entry that its log already
- * has without waiting for the fsync. This class therefore enforces these rules (docs/decisions/ratis-workarounds.md):
+ * entries to the log after releasing it, and writes them later still. It can acknowledge an entry before
+ * its fsync: if the log already has the entry, or if the entry replaces others. This class therefore enforces these rules (docs/decisions/ratis-workarounds.md):
  *
  * <ul>
  *   <li>Appends reach Ratis in arrival order. An append waits for unfinished appends that overlap it or belong to
- *     another term, and for the fsync of any entry that it repeats.
+ *     another term.
+ *   <li>A reply waits for the fsync of its entries. After a failed append, all others fail too.
  *   <li>A request without entries does not advance the commit index while an append is unfinished.
  *   <li>Votes and elections wait while entries are being added to the log.
  *   <li>A snapshot's configuration is adopted only while no configuration entry can be applied.
@@ -83,6 +85,9 @@ public final class AppendSequencer {
 
     /** The unanswered heartbeats that may advance the commit index, which Ratis does on another thread. */
     private final AtomicInteger committingHeartbeats = new AtomicInteger();
+
+    /** Null until an append has failed. Set before that append stops holding back the others. */
+    private volatile IOException logFailure;
 
     /** Held while Ratis validates a request and adds its entries to the log, but not while it writes them. Guards the fields below. */
     private final Lock validationLock = new ReentrantLock();
@@ -281,8 +286,7 @@ public final class AppendSequencer {
                 if (next == null || accepted.stream().anyMatch(next::conflictsWith)) {
                     return;
                 }
-                if (!next.replica.getInfo().getLifeCycleState().isClosingOrClosed()
-                        && (!hasCapacity(next) || repeatsUnflushed(next))) {
+                if (!isClosed(next.replica) && !hasCapacity(next)) {
                     scheduleRetry();
                     return;
                 }
@@ -290,7 +294,7 @@ public final class AppendSequencer {
                 // getSerializedSize can throw if it loads a class while Payara closes the application's jars.
                 unapplied.recordAppend(next.firstIndex(), next.last().getIndex(), next.request.getSerializedSize());
                 accepted.add(waiting.remove());
-                answer = submitToRatis(next);
+                answer = logFailure == null ? submitToRatis(next) : CompletableFuture.failedFuture(logFailure);
             } finally {
                 validationLock.unlock();
             }
@@ -309,11 +313,8 @@ public final class AppendSequencer {
                 || applied >= next.replica.getRaftLog().getLastCommittedIndex();
     }
 
-    /** Such entries remain from a failed write, or from this replica's own time as the leader. */
-    private static boolean repeatsUnflushed(Append next) {
-        RaftLog log = next.replica.getRaftLog();
-        long lastRepeated = Math.min(next.last().getIndex(), log.getNextIndex() - 1);
-        return next.firstIndex() <= lastRepeated && log.getFlushIndex() < lastRepeated;
+    private static boolean isClosed(Division replica) {
+        return replica.getInfo().getLifeCycleState().isClosingOrClosed();
     }
 
     /** Returns the limit on unapplied bytes, which equals the size of Ratis's segment cache. */
@@ -351,24 +352,41 @@ public final class AppendSequencer {
     private void finishWhenAnswered(Append append, CompletableFuture<AppendEntriesReplyProto> answer) {
         boolean hasFailedAtOnce = answer.isCompletedExceptionally();
         var unused = answer.whenComplete((reply, failure) -> {
-            // Remove the append before replying. Otherwise the leader's next heartbeat could find the append still
-            // unfinished, and its commit index would be ignored.
-            boolean isAwaited = remove(append);
             if (failure == null) {
-                append.reply.complete(reply);
-            } else {
-                append.reply.completeExceptionally(failure);
-                Throwable cause = JavaUtils.unwrapCompletionException(failure);
-                // Ratis refuses a request with an IOException, before it changes anything. After any other failure, its
-                // log may be in any state.
-                if (!(hasFailedAtOnce && Throwables.getRootCause(cause) instanceof IOException)) {
-                    onAppendFailure.accept(cause);
-                }
+                replyWhenFlushed(append, reply);
+                return;
             }
-            if (isAwaited) {
-                submitWaiting();
+            Throwable cause = JavaUtils.unwrapCompletionException(failure);
+            // Ratis refuses a request with an IOException, before it changes anything. After any other failure, its log
+            // may be in any state, and its writer may report success for entries that it skips.
+            boolean isRefused = hasFailedAtOnce && Throwables.getRootCause(cause) instanceof IOException;
+            if (!isRefused) {
+                logFailure = new IOException("an earlier append has failed", cause);
+                onAppendFailure.accept(cause);
             }
+            finish(append, () -> append.reply.completeExceptionally(failure));
         });
+    }
+
+    private void replyWhenFlushed(Append append, AppendEntriesReplyProto reply) {
+        if (reply.getResult() != AppendResult.SUCCESS
+                || append.replica.getRaftLog().getFlushIndex() >= append.last().getIndex()) {
+            finish(append, () -> append.reply.complete(reply));
+        } else if (append.reply.isDone() || logFailure != null || isClosed(append.replica)) {
+            finish(append, () -> append.reply.completeExceptionally(new IOException("the entries were not fsynced")));
+        } else {
+            RETRY_EXECUTOR.execute(() -> replyWhenFlushed(append, reply));
+        }
+    }
+
+    private void finish(Append append, Runnable reply) {
+        // Remove the append before replying. Otherwise the leader's next heartbeat could find the append still
+        // unfinished, and its commit index would be ignored.
+        boolean isAwaited = remove(append);
+        reply.run();
+        if (isAwaited) {
+            submitWaiting();
+        }
     }
 
     /** Removes a finished append, and returns whether other appends are waiting. */

@@ -12,6 +12,9 @@ import org.apache.ratis.server.protocol.TermIndex;
  */
 public interface ReplicationHooks {
 
+    /** Returns whether publishers and consumers wait at followers, so that those must learn of each commit at once. */
+    boolean areCommitsAwaited();
+
     /** Registers a callback that sends the current commit index to one follower. */
     void addCommitListener(Runnable wake);
 

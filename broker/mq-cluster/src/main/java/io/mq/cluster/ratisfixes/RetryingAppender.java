@@ -64,7 +64,7 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     private static final long LOST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** How long appends may withhold a commit that no client awaits at the follower. */
+    /** How long a series of appends may withhold a commit. After the last one, the next heartbeat carries it. */
     private static final long COMMIT_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final long term;
@@ -222,11 +222,12 @@ final class RetryingAppender extends GrpcLogAppender {
     }
 
     /**
-     * A new commit index wakes the follower's apply thread, which costs more than applying a small entry. Large entries
-     * are applied at once, to free their memory.
+     * A new commit index wakes the follower's apply thread, which costs more than applying a small entry. Large appends
+     * withhold nothing, so that the follower frees their memory soon.
      */
     private boolean mayWithholdCommit(AppendEntriesRequestProto append) {
-        return commitAwaited <= commitSent
+        return getServer().getStateMachine() instanceof ReplicationHooks hooks
+                && !hooks.areCommitsAwaited()
                 && System.nanoTime() - commitSentNanos < COMMIT_DELAY_NANOS
                 && append.getSerializedSize() < Payloads.BYTES_MIN;
     }
@@ -243,7 +244,12 @@ final class RetryingAppender extends GrpcLogAppender {
      */
     @Override
     public long getWaitTimeMs() {
-        return isUnresponsive() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
+        if (isUnresponsive()) {
+            return getHeartbeatWaitTimeMs();
+        }
+        long millis = super.getWaitTimeMs();
+        // Without an open stream, Ratis would not wait at all, although it opens one only for a request.
+        return hasEntriesToSend() || chunks.isInProgress() ? millis : getHeartbeatWaitTimeMs();
     }
 
     private boolean isUnresponsive() {
@@ -343,9 +349,8 @@ final class RetryingAppender extends GrpcLogAppender {
             // No other method can lower the match index.
             getFollower().setSnapshotIndex(replyNextIndex - 1);
         }
-        // Ratis counts a rejection as a failure, and pauses longer after each. A follower may have to reject one
-        // request
-        // per obsolete entry, so each gets the pause of a first failure.
+        // Ratis counts a rejection as a failure, and pauses longer after each. A follower may have to reject
+        // a request for every obsolete entry, so each gets the pause of a first failure.
         getFollower().getErrorState().updateErrorCount(false);
         getFollower().getErrorState().updateErrorCount(true);
         return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);

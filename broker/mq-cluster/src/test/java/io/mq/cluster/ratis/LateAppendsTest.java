@@ -170,6 +170,32 @@ class LateAppendsTest {
         assertThat(follower.machine().applied()).containsExactly("obsolete", "committed", "committed");
     }
 
+    /** After a truncation, Ratis takes every index that it has ever fsynced for durable. */
+    @Test
+    void entryThatReplacesOthersIsAcknowledgedOnlyAfterItsFsync() throws IOException {
+        long index = end.getIndex() + 1;
+        long term = end.getTerm() + 2;
+        assertSuccess(server.appendEntriesAsync(request(term - 1, end, end.getIndex())
+                .addEntries(entry(term - 1, index, obsolete))
+                .addEntries(entry(term - 1, index + 1, obsolete))
+                .build()));
+        LateAppends.holdUntil(follower, disk);
+        CompletableFuture<AppendEntriesReplyProto> replacing = appendAtEnd(term, committed, end.getIndex());
+        CompletableFuture<AppendEntriesReplyProto> next =
+                server.appendEntriesAsync(request(term, TermIndex.valueOf(term, index), end.getIndex())
+                        .addEntries(entry(term, index + 1, committed))
+                        .build());
+
+        follower.gate().shut();
+        disk.complete(null);
+        follower.gate().awaitArrival();
+        await().during(Duration.ofMillis(300)).atMost(SOON).until(() -> !replacing.isDone());
+
+        follower.gate().open();
+        assertSuccess(replacing);
+        assertSuccess(next);
+    }
+
     @Test
     void lateSnapshotRequestDoesNotUndoTheFollowersAddition() throws IOException {
         ShardStatus before = follower.shard().status();

@@ -78,8 +78,7 @@ class AppendSequencerTest {
 
     private volatile long committed;
 
-    /** Makes the log end after the commit index, which is also the flush index. */
-    private volatile long unflushed;
+    private volatile long flushed = Long.MAX_VALUE;
 
     private volatile LifeCycle.State state = LifeCycle.State.RUNNING;
 
@@ -92,7 +91,7 @@ class AppendSequencerTest {
             getClass().getClassLoader(),
             new Class<?>[] {RaftLog.class},
             (proxy, method, arguments) -> switch (method.getName()) {
-                case "getNextIndex" -> committed + unflushed;
+                case "getFlushIndex" -> flushed;
                 default -> committed;
             });
 
@@ -159,16 +158,29 @@ class AppendSequencerTest {
         return server.appendEntriesAsync(request(first, last).build());
     }
 
-    /** A former leader's own entries reach its log without an append. */
+    /** Ratis answers at once if a former leader's log already has the entries. */
     @Test
-    void appendThatRepeatsUnflushedEntriesWaitsForTheirFsync() throws IOException {
-        unflushed = 3;
+    void replyWaitsForTheFsyncOfItsEntries() throws IOException {
+        flushed = 1;
+        CompletableFuture<AppendEntriesReplyProto> reply = append(1, 2);
 
-        var unused = append(1, 2);
+        passed.get(0).complete(AppendEntriesReplyProto.getDefaultInstance());
 
-        assertThat(passed).isEmpty();
-        committed = 2;
-        await().atMost(SOON).until(() -> passed.size() == 1);
+        assertThat(reply).isNotDone();
+        flushed = 2;
+        assertThat(reply).succeedsWithin(SOON);
+    }
+
+    @Test
+    void noAppendReachesRatisAfterAFailedWrite() throws IOException {
+        var unused = append(3, 4);
+        CompletableFuture<AppendEntriesReplyProto> waiting = append(1, 3);
+
+        passed.get(0).completeExceptionally(new IOException("No space left on device"));
+
+        assertThat(waiting).isCompletedExceptionally();
+        assertThat(append(1, 3)).isCompletedExceptionally();
+        assertThat(passed).hasSize(1);
     }
 
     @Test
