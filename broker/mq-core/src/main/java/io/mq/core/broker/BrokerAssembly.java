@@ -131,7 +131,7 @@ final class BrokerAssembly {
                 .repeatScan(
                         threads.maintenance(),
                         Capacities.SAMPLE_INTERVAL,
-                        shards.state()::partitionCount,
+                        () -> storage.metadata().isShort() ? 0 : shards.state().partitionCount(),
                         this::measureMetadata);
         repeat("measurement of limits", Capacities.SAMPLE_INTERVAL, this::measureLimits);
         snapshots.startOn(threads.maintenance(), storage.diskSpace());

@@ -143,6 +143,12 @@ final class BrokerGauges implements Gauges {
         return readings;
     }
 
+    @Override
+    public Optional<GroupReading> group(String name) {
+        return find(name)
+                .map(group -> read(group, new HashMap<>(), group.partitions().size() > readingsMax));
+    }
+
     private Optional<GroupDescription> find(String name) {
         try {
             return Optional.of(groups.describe(name));

@@ -71,6 +71,7 @@ final class StateChangeRelay implements StateListener {
     @Override
     public void topicChanged(Topic topic) {
         state.topic(topic.id()).ifPresent(subscriptions::topicChanged);
+        dispatchers.topicChanged(topic);
         agenda.changed(topic);
     }
 

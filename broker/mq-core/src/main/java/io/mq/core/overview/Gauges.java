@@ -80,6 +80,9 @@ public interface Gauges {
 
     List<GroupReading> groups(Set<String> names);
 
+    /** Reads one group between two samples. Unlike {@link #groups}, it forgets nothing about the others. */
+    Optional<GroupReading> group(String name);
+
     /** Returns the number of messages published and delivered through this node since startup, by topic id. */
     Map<Integer, Traffic> traffic();
 

@@ -114,11 +114,10 @@ public final class Sampler {
         });
     }
 
-    /** Returns one group's part of {@link #current}, at a cost that does not depend on the other groups. */
+    /** Returns one group's part of {@link #current}, without comparing or copying the others. */
     public CompletableFuture<Optional<GroupSample>> ofGroup(String name) {
         return read(() -> Optional.ofNullable(last.groups.get(name))
-                .or(() ->
-                        gauges.groups(Set.of(name)).stream().map(this::sampleOf).findAny()));
+                .or(() -> gauges.group(name).map(this::sampleOf)));
     }
 
     /** Like {@link #ofGroup}, for a topic's message rates. */

@@ -78,6 +78,11 @@ class SamplerTest {
         }
 
         @Override
+        public Optional<GroupReading> group(String name) {
+            return groups(Set.of(name)).stream().findAny();
+        }
+
+        @Override
         public Map<Integer, Traffic> traffic() {
             return Map.of(1, own);
         }

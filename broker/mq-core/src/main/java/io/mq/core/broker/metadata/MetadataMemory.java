@@ -86,6 +86,11 @@ public final class MetadataMemory {
         return parts.fullest(MetadataKind.GROUPS, Priority.NEW).ratio() > 0.875;
     }
 
+    /** Returns whether an outdated measurement could prolong refusals or delay evictions. */
+    public boolean isShort() {
+        return !refusals.isEmpty() || needsRoomForGroups();
+    }
+
     /** Returns whether idle transactors should expire early, because new ones may soon be refused. */
     public boolean needsRoomForTransactors() {
         return parts.usedBy(MetadataKind.TRANSACTORS) > account.limit() / 4 || account.used() > account.limit() / 4 * 3;

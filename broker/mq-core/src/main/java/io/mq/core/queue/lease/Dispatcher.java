@@ -179,10 +179,14 @@ public final class Dispatcher {
         reviewsSinceLease.incrementAndGet();
         boolean isDue = evenIfResting || !isResting;
         if (isDue) {
-            finder.requestFullRound();
-            wake();
+            examineAll();
         }
         return isDue;
+    }
+
+    void examineAll() {
+        finder.requestFullRound();
+        wake();
     }
 
     /** Returns whether a lease was proposed in this review interval or the previous one. */

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * The dispatchers of a node. There is one for each queue group and topic that has members on this node. Thread-safe.
  */
 public final class Dispatchers implements PendingAppends.Listener {
-    /** Workers learn about once a second why messages are held back. */
+    /** Workers learn about once a second why messages are held back. An empty queue may tell them later. */
     private static final int REVIEWS_PER_HOLD_CHECK = 10;
 
     /** About this many dispatchers without messages are woken per review, to notice what no event announces. */
@@ -52,7 +52,12 @@ public final class Dispatchers implements PendingAppends.Listener {
     /** The error with which new members are rejected, or null while they are accepted. Guarded by {@code this}. */
     private BrokerException closeReason;
 
-    private record Served(String group, Dispatcher dispatcher, Set<Member> members, AtomicLong nextHoldCheck) {}
+    private record Served(String group, Dispatcher dispatcher, Set<Member> members, HoldCheck hold) {}
+
+    private static final class HoldCheck {
+        volatile long lastReview;
+        volatile boolean isHeld;
+    }
 
     public Dispatchers(QueueContext context, DeliveryConfig config) {
         this.context = context;
@@ -86,7 +91,7 @@ public final class Dispatchers implements PendingAppends.Listener {
                                 new Dispatcher(
                                         context, throttles, scans, group, topic, left -> remove(topic.id(), left)),
                                 ConcurrentHashMap.newKeySet(),
-                                new AtomicLong(reviews.get() + REVIEWS_PER_HOLD_CHECK)));
+                                new HoldCheck()));
         served.members.add(member);
         members++;
         onRegistered.accept(served.dispatcher);
@@ -152,6 +157,11 @@ public final class Dispatchers implements PendingAppends.Listener {
                     .values()
                     .forEach(served -> served.dispatcher.changed(partition));
         }
+    }
+
+    /** Wakes the topic's dispatchers after its partitions or settings have changed. */
+    public void topicChanged(Topic topic) {
+        byTopic.getOrDefault(topic.id(), Map.of()).values().forEach(served -> served.dispatcher.examineAll());
     }
 
     private Stream<Dispatcher> awaitingAppends(Topic topic) {
@@ -222,13 +232,14 @@ public final class Dispatchers implements PendingAppends.Listener {
         throttles.removeOutdated();
         scans.removeObsolete();
         long review = reviews.incrementAndGet();
-        int restingInterval = 1 + count() / RESTING_PER_REVIEW;
+        int restingInterval = 1 + byTopic.values().stream().mapToInt(Map::size).sum() / RESTING_PER_REVIEW;
         all().forEach(served -> {
             Optional<BrokerException> refusal = context.host().refusalOfStreams(served.group);
             refusal.ifPresent(reason -> served.dispatcher.end(Membership.class::isInstance, reason));
             boolean isTurn = (review + served.dispatcher.topic().id() + served.group.hashCode()) % restingInterval == 0;
-            if (served.dispatcher.review(isTurn) && review >= served.nextHoldCheck.get()) {
-                served.nextHoldCheck.set(review + REVIEWS_PER_HOLD_CHECK);
+            if (served.dispatcher.review(isTurn || served.hold.isHeld)
+                    && review - served.hold.lastReview >= REVIEWS_PER_HOLD_CHECK) {
+                served.hold.lastReview = review;
                 reportHold(served);
             }
         });
@@ -236,6 +247,7 @@ public final class Dispatchers implements PendingAppends.Listener {
 
     private void reportHold(Served served) {
         String reason = HoldReasons.of(context, served.group, served.dispatcher.topic());
+        served.hold.isHeld = !reason.isEmpty();
         served.dispatcher.afterPendingTasks(() -> served.members.forEach(member -> member.held(reason)));
     }
 

@@ -103,8 +103,11 @@ final class OfferFinder {
             IntStream.range(known, emptyUntil.length).forEach(added -> checkPriorities(topic, added));
         }
         changed.drain(partition -> {
-            watched.set(partition);
-            checkPriorities(topic, partition);
+            // A shard may have an added partition before the catalog does. It counts as not empty once it appears.
+            if (partition < topic.partitions()) {
+                watched.set(partition);
+                checkPriorities(topic, partition);
+            }
         });
         boolean isFull = isFullRoundDue;
         if (isFull) {

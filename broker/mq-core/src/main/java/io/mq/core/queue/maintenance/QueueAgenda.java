@@ -7,11 +7,13 @@ import io.mq.core.message.topic.Topic;
 import io.mq.core.state.StateView;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Chooses the queues that a pass of {@link QueueMaintenance} visits, so that idle queues cost nothing. A queue is visited
@@ -21,14 +23,13 @@ import java.util.stream.IntStream;
  * <p>Any thread may report changes. Only one thread at a time may call {@link #takeDue}.
  */
 public final class QueueAgenda {
-    /** The number of partitions and queues that one pass sweeps. */
-    private static final int SWEEP = 100;
+    /** The number of queues that one pass sweeps. */
+    private static final int SWEEP = 50;
 
     private final StateView state;
     private final Map<QueueId, Long> visitAt = new ConcurrentHashMap<>();
     private final DirtySet<PartitionId> changedPartitions = new DirtySet<>();
-    private Iterator<Topic> unsweptTopics = Collections.emptyIterator();
-    private Iterator<PartitionId> unsweptPartitions = Collections.emptyIterator();
+    private Iterator<QueueId> unswept = Collections.emptyIterator();
 
     QueueAgenda(StateView state) {
         this.state = state;
@@ -58,7 +59,10 @@ public final class QueueAgenda {
 
     /** Removes and returns the queues to visit now. They may have been deleted. */
     List<QueueId> takeDue(long now) {
-        changedPartitions.drain(this::addQueuesOf);
+        Map<Integer, List<String>> groupsByTopic = new HashMap<>();
+        changedPartitions.drain(partition -> groupsByTopic
+                .computeIfAbsent(partition.topicId(), state::queueGroupsOf)
+                .forEach(group -> changed(new QueueId(group, partition))));
         sweep();
         List<QueueId> due = new ArrayList<>();
         visitAt.forEach((queue, millis) -> {
@@ -71,30 +75,24 @@ public final class QueueAgenda {
     }
 
     private void sweep() {
-        if (!unsweptTopics.hasNext() && !unsweptPartitions.hasNext()) {
-            unsweptTopics = state.topics().iterator();
+        if (!unswept.hasNext()) {
+            unswept = state.queueGroups().stream()
+                    .flatMap(group -> state.topicsOf(group).stream()
+                            .flatMap(QueueAgenda::partitionsOf)
+                            .map(partition -> new QueueId(group, partition)))
+                    .iterator();
             // The next visit of a deleted queue may be years away.
             visitAt.keySet()
                     .removeIf(queue ->
                             state.offset(queue.group(), queue.partition()).isEmpty()
                                     && visitAt.getOrDefault(queue, Long.MIN_VALUE) > Long.MIN_VALUE);
         }
-        for (int swept = 0; swept < SWEEP && (unsweptPartitions.hasNext() || unsweptTopics.hasNext()); ) {
-            if (!unsweptPartitions.hasNext()) {
-                unsweptPartitions = partitionsOf(unsweptTopics.next()).iterator();
-            }
-            swept += 1 + addQueuesOf(unsweptPartitions.next());
+        for (int swept = 0; swept < SWEEP && unswept.hasNext(); swept++) {
+            changed(unswept.next());
         }
     }
 
-    /** Returns the number of queues. */
-    private int addQueuesOf(PartitionId partition) {
-        List<String> groups = state.queueGroupsOf(partition.topicId());
-        groups.forEach(group -> changed(new QueueId(group, partition)));
-        return groups.size();
-    }
-
-    private static List<PartitionId> partitionsOf(Topic topic) {
-        return IntStream.range(0, topic.partitions()).mapToObj(topic::partition).toList();
+    private static Stream<PartitionId> partitionsOf(Topic topic) {
+        return IntStream.range(0, topic.partitions()).mapToObj(topic::partition);
     }
 }

@@ -285,7 +285,8 @@ public final class QueueMaintenance {
                     queue.group(),
                     PartitionStalls.circuitOpen(topic, queue));
         }
-        return readsAhead || needsBypass || summary.isCircuitOpen() || isLeasing.test(queue);
+        boolean mayReadLater = isLeasing.test(queue) && context.intake().unread(queue, summary.next()) > 0;
+        return readsAhead || mayReadLater || needsBypass || summary.isCircuitOpen();
     }
 
     private static boolean hasTimers(Backlog backlog) {

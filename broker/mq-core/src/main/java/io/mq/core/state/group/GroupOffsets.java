@@ -242,6 +242,9 @@ public final class GroupOffsets implements StatePart {
         }
         change(new GroupOffset(
                 command.group(), command.partition(), command.offset(), command.metadata(), command.committedAt()));
+        if (present.isEmpty()) {
+            listener.get().queueChanged(new QueueId(command.group(), command.partition()));
+        }
         return new Committed(command.offset());
     }
 

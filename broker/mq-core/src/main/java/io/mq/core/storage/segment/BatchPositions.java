@@ -1,12 +1,13 @@
 package io.mq.core.storage.segment;
 
-import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -27,7 +28,7 @@ final class BatchPositions {
     private final NavigableMap<Key, Run> runs =
             new TreeMap<>(Comparator.comparingLong(Key::segment).thenComparingLong(Key::offset));
 
-    private final Deque<Key> oldestFirst = new ArrayDeque<>();
+    private final Set<Key> oldestFirst = new LinkedHashSet<>();
     private long bytes;
 
     private record Key(long segment, long offset) {}
@@ -86,12 +87,20 @@ final class BatchPositions {
     synchronized void add(long segment, Run run) {
         Key key = new Key(segment, run.baseOffset);
         Run replaced = runs.put(key, run);
-        if (replaced == null) {
-            oldestFirst.add(key);
-        }
+        oldestFirst.add(key);
         bytes += run.heapBytes() - (replaced == null ? 0 : replaced.heapBytes());
         while (bytes > bytesMax) {
-            bytes -= runs.remove(oldestFirst.remove()).heapBytes();
+            remove(oldestFirst.iterator().next());
         }
+    }
+
+    synchronized void forget(long segment) {
+        List.copyOf(runs.subMap(new Key(segment, 0), new Key(segment + 1, 0)).keySet())
+                .forEach(this::remove);
+    }
+
+    private void remove(Key key) {
+        oldestFirst.remove(key);
+        bytes -= runs.remove(key).heapBytes();
     }
 }

@@ -80,8 +80,8 @@ public final class LogSegment {
      */
     private volatile SegmentIndexes activeIndexes;
 
-    /** This segment's key in the {@link BatchPositions}. A new key makes the segment forget its positions. */
-    private volatile long positionsKey;
+    /** This segment's key in the {@link BatchPositions}. */
+    private final long positionsKey;
 
     private LogSegment(
             OpenFiles files, Path directory, SegmentVersion version, int size, SegmentIndexes activeIndexes) {
@@ -331,7 +331,7 @@ public final class LogSegment {
                         buffers);
             } catch (CorruptFileException e) {
                 // A repair may have changed the file. If it is damaged, the read below reports that.
-                positionsKey = files.positions().addSegment();
+                files.positions().forget(positionsKey);
             }
         }
         return readFrom(cursor.hasHintFor(version) ? cursor.position() : UNKNOWN_POSITION, cursor, bytesMax, buffers);
@@ -683,6 +683,7 @@ public final class LogSegment {
     }
 
     public void delete() throws IOException {
+        files.positions().forget(positionsKey);
         SegmentIndexes.sealed(files, directory, version).delete();
         files.forget(file);
         files.disk().delete(file);
