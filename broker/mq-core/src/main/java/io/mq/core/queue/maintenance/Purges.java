@@ -169,7 +169,7 @@ public final class Purges {
         return tally.result();
     }
 
-    private static Stream<PartitionId> partitionsOf(Topic topic) {
+    static Stream<PartitionId> partitionsOf(Topic topic) {
         return IntStream.range(0, topic.partitions()).mapToObj(topic::partition);
     }
 

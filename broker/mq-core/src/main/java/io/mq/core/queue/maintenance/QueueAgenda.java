@@ -12,8 +12,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Chooses the queues that a pass of {@link QueueMaintenance} visits, so that idle queues cost nothing. A queue is visited
@@ -37,7 +35,7 @@ public final class QueueAgenda {
     }
 
     public void changed(Topic topic) {
-        partitionsOf(topic).forEach(this::changed);
+        Purges.partitionsOf(topic).forEach(this::changed);
     }
 
     public void changed(PartitionId partition) {
@@ -78,7 +76,7 @@ public final class QueueAgenda {
         if (!unswept.hasNext()) {
             unswept = state.queueGroups().stream()
                     .flatMap(group -> state.topicsOf(group).stream()
-                            .flatMap(QueueAgenda::partitionsOf)
+                            .flatMap(Purges::partitionsOf)
                             .map(partition -> new QueueId(group, partition)))
                     .iterator();
             // The next visit of a deleted queue may be years away.
@@ -90,9 +88,5 @@ public final class QueueAgenda {
         for (int swept = 0; swept < SWEEP && unswept.hasNext(); swept++) {
             changed(unswept.next());
         }
-    }
-
-    private static Stream<PartitionId> partitionsOf(Topic topic) {
-        return IntStream.range(0, topic.partitions()).mapToObj(topic::partition);
     }
 }
