@@ -3,12 +3,7 @@
 
 // grpc-js requires Node's modules while it loads. In an ES module, esbuild forwards that to a global `require`.
 const lendsRequire = !canRequireBuiltins();
-if (lendsRequire) {
-  if (!process.getBuiltinModule) {
-    throw new Error('mq-client in an ES module bundle needs Node 20.16, 22.3 or newer; bundle as CommonJS instead');
-  }
-  Reflect.set(globalThis, 'require', process.getBuiltinModule);
-}
+if (lendsRequire) Reflect.set(globalThis, 'require', process.getBuiltinModule);
 try {
   module.exports = require('./dist/index.js');
 } catch (cause) {

@@ -4,7 +4,7 @@ import { Client } from 'mq-client';
 const topic = 'node-orders';
 const orders = 3;
 
-const client = new Client(process.env.SHOP_BROKER ?? 'localhost:50051');
+await using client = new Client(process.env.SHOP_BROKER ?? 'localhost:50051');
 await client.createTopic(topic, { partitions: 4 });
 
 for (let number = 1; number <= orders; number++) {
@@ -26,4 +26,3 @@ function bill(job) {
 
 const worker = client.worker(topic, 'node-billing', bill, { concurrency: 10 });
 await worker.run();
-await client.close();

@@ -14,10 +14,9 @@ after(() => broker.close());
 
 /** @param {import('mq-client').PublishOptions} options */
 async function placeEarlierOrder(options) {
-  const client = new Client(broker.address);
+  await using client = new Client(broker.address);
   await client.createTopic('node-orders', { partitions: 4 });
   await client.publish('node-orders', { number: 0 }, { key: 'customer-7', ...options });
-  await client.close();
 }
 
 /** @returns {Promise<string>} the shop's output */

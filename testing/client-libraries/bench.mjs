@@ -159,7 +159,7 @@ async function measureRound(round) {
 
 /** @param {number[]} samples */
 function median(samples) {
-  const sorted = [...samples].sort((a, b) => a - b);
+  const sorted = samples.toSorted((a, b) => a - b);
   return (sorted[Math.floor(sorted.length / 2)] + sorted[Math.ceil(sorted.length / 2) - 1]) / 2;
 }
 

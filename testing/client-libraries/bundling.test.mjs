@@ -1,7 +1,7 @@
 // Bundles a program with esbuild, and runs it away from node_modules. $MQ_OPTIONS has a driver's options.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempDisposableSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,21 +24,19 @@ const PROGRAM = `
     console.log(typeof globalThis.require);
   })();
 `;
-const OLD_NODE_BANNER = "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
 
 /** @param {import('node:test').TestContext} context @param {string} name */
 function temporaryFile(context, name) {
-  const directory = mkdtempSync(join(tmpdir(), 'mq-bundle-'));
-  context.after(() => rmSync(directory, { recursive: true }));
-  return join(directory, name);
+  const directory = mkdtempDisposableSync(join(tmpdir(), 'mq-bundle-'));
+  context.after(() => directory.remove());
+  return join(directory.path, name);
 }
 
 for (const format of /** @type {const} */ (['cjs', 'esm'])) {
   test(`a minified ${format} bundle publishes and works`, async (context) => {
     const outfile = temporaryFile(context, format === 'esm' ? 'program.mjs' : 'program.cjs');
-    const banner = { js: format === 'esm' && !process.getBuiltinModule ? OLD_NODE_BANNER : '' };
     const stdin = { contents: PROGRAM, resolveDir: process.cwd() };
-    await build({ stdin, outfile, format, banner, bundle: true, minify: true, platform: 'node' });
+    await build({ stdin, outfile, format, bundle: true, minify: true, platform: 'node' });
 
     const output = execFileSync(process.execPath, [outfile], { encoding: 'utf8', timeout: 180_000 });
     assert.equal(output, 'NotFoundError\n0\njob\nundefined\n');

@@ -32,7 +32,7 @@ export function checkName(name: string, value: unknown): string {
 
 /** UTF-8 would replace half of a surrogate pair, which `slice` can leave of an emoji. */
 export function checkText(name: string, value: string): string {
-  if (/\p{Surrogate}/u.test(value)) throw new TypeError(`${name} must not have half of a surrogate pair; cut it between characters`);
+  if (!value.isWellFormed()) throw new TypeError(`${name} must not have half of a surrogate pair; cut it between characters`);
   return value;
 }
 

@@ -152,4 +152,9 @@ export class Client {
       this.#connection.close();
     }
   }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
 }

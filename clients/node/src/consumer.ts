@@ -6,7 +6,7 @@ import { LogStream } from './log-stream';
 import { Message } from './messages';
 import type { ConsumerOptions } from './options';
 import { Outputs } from './outputs';
-import { Deferred, ignore } from './promises';
+import { ignore } from './promises';
 import * as pb from './proto';
 import { Reconnects } from './retry';
 
@@ -39,8 +39,8 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
   /** Keeps an older position from being committed after a newer one. */
   #outputsStored = Promise.resolve();
   #buffer: { message: Message<Data>; position: Position }[] = [];
-  #arrived = new Deferred();
-  #requested = new Deferred();
+  #arrived = Promise.withResolvers<void>();
+  #requested = Promise.withResolvers<void>();
   #isCallerBusy = false;
   #stream: { cancel(): void } | undefined;
   #current: Position | undefined;
@@ -100,7 +100,7 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
         const next = this.#buffer.shift();
         if (!next) {
           this.#requested.resolve();
-          await (this.#arrived = new Deferred()).promise;
+          await (this.#arrived = Promise.withResolvers<void>()).promise;
           continue;
         }
         this.#current = next.position;
@@ -129,7 +129,7 @@ export class Consumer<Data = unknown> implements AsyncIterable<Message<Data>> {
         this.#buffer = [];
         if (!this.#closing) await reconnects.pauseOrThrow(error);
         // Rejoining sooner would repeat the current message, and give a hung consumer its partitions back.
-        if (this.#isCallerBusy && !this.#closing) await (this.#requested = new Deferred()).promise;
+        if (this.#isCallerBusy && !this.#closing) await (this.#requested = Promise.withResolvers<void>()).promise;
         // The next stream starts at the committed offsets.
         if (this.#autoCommit && !this.#closing) await this.#commitOrWarn();
       }

@@ -45,6 +45,6 @@ export async function runHandler(handler: Handler, job: Job, logger: Logger): Pr
 }
 
 function reason(text: string): string {
-  // The round trip replaces lone surrogates, for which the server would end the stream.
-  return Buffer.from(text.slice(0, REASON_CHARACTERS_MAX)).toString();
+  // The server would end the stream for a lone surrogate.
+  return text.slice(0, REASON_CHARACTERS_MAX).toWellFormed();
 }

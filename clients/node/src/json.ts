@@ -40,7 +40,7 @@ function hidesContent(value: Record<string, unknown>): boolean {
   const prototype = Object.getPrototypeOf(value) as object | null;
   // Jest's objects have the Object.prototype of another realm.
   if (prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null) return false;
-  if (value instanceof Error || types.isNativeError(value)) return !Object.keys(value).includes('message');
+  if (value instanceof Error || Error.isError(value)) return !Object.keys(value).includes('message');
   if (types.isMap(value) || types.isSet(value) || typeof value.then === 'function' || value instanceof Stream) return true;
   if (types.isTypedArray(value)) return true;
   if (Object.keys(value).length > 0) return false;

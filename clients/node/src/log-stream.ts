@@ -1,4 +1,4 @@
-import { Deferred, within } from './promises';
+import { within } from './promises';
 import type * as pb from './proto';
 import type { Stream } from './stream';
 
@@ -10,7 +10,7 @@ const CREDIT_INTERVAL_MILLIS = 1000;
 /** The protocol of a Consume call in log mode: credit, generations, commits and releases. */
 export class LogStream {
   readonly generations = new Map<number, string>();
-  readonly #commits = new Map<string, Deferred<boolean>>();
+  readonly #commits = new Map<string, PromiseWithResolvers<boolean>>();
   #credit = CREDIT;
   #grantAt = 0;
   #ended = false;
@@ -45,7 +45,7 @@ export class LogStream {
     if (this.#ended) return false;
     const key = [partition, generation, offset].join();
     if (!this.#commits.has(key)) {
-      this.#commits.set(key, new Deferred());
+      this.#commits.set(key, Promise.withResolvers());
       this.stream.send({ commit: { topic: this.topic, partition, generation, offset } });
     }
     return (await within(timeout, this.#commits.get(key)?.promise)) === true;

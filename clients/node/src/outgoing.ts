@@ -5,7 +5,6 @@ import { crc32c } from './hashes';
 import { toJson } from './json';
 import type { Payload, Published } from './messages';
 import type { PublishOptions } from './options';
-import { Deferred } from './promises';
 import * as pb from './proto';
 
 const MAGIC = 0x0142514d;
@@ -22,7 +21,7 @@ export type Batch = pb.RecordBatch & { count: number };
 
 /** A message that waits to be stored. It copies its content, so the caller may reuse its buffers. */
 export class Outgoing {
-  readonly result = new Deferred<Published>();
+  readonly result = Promise.withResolvers<Published>();
   readonly payload: Buffer;
   readonly key: Buffer | undefined;
   readonly headers: Record<string, string>;

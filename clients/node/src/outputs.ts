@@ -1,10 +1,9 @@
 // Keeps a job from being acked, or a message from being committed, before what was enqueued for it is stored.
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-/** It slows down all promises, so it exists only once the process has enqueued. */
-let ofHandler: AsyncLocalStorage<Outputs> | undefined;
+const ofHandler = new AsyncLocalStorage<Outputs>();
 
-/** The outputs of consumers' loops and of earlier handlers. Each collects all that is enqueued outside a known handler. */
+/** The outputs of consumers' loops. Each collects all that is enqueued outside a running handler. */
 const unattributed = new Set<Outputs>();
 
 /** The messages that one handler or one consumer's loop has enqueued, with any client. */
@@ -14,7 +13,7 @@ export class Outputs {
   #isOpen = false;
 
   static track(stored: Promise<unknown>): void {
-    const known = (ofHandler ??= new AsyncLocalStorage()).getStore();
+    const known = ofHandler.getStore();
     if (known && known.#isOpen) known.#add(stored);
     else for (const outputs of unattributed) outputs.#add(stored);
   }
@@ -27,9 +26,7 @@ export class Outputs {
   /** Collects what the handler enqueues, until `close`. */
   run(handler: () => unknown): unknown {
     this.#isOpen = true;
-    if (ofHandler) return ofHandler.run(this, handler);
-    this.open();
-    return handler();
+    return ofHandler.run(this, handler);
   }
 
   /** Collects for code that this library does not call, until `close`. */

@@ -1,18 +1,8 @@
-/** A promise with its resolving functions, like `Promise.withResolvers` in Node 22. */
-export class Deferred<T = void> {
-  resolve!: (value: T) => void;
-  reject!: (error: unknown) => void;
-  readonly promise = new Promise<T>((resolve, reject) => {
-    this.resolve = resolve;
-    this.reject = reject;
-  });
-}
-
 export const TIMED_OUT = Symbol('timed out');
 
 /** Waits for a limited time, and leaves no timer behind that would keep the process alive. */
 export async function within<T>(millis: number, promise: T | Promise<T>): Promise<T | typeof TIMED_OUT> {
-  const timeout = new Deferred<typeof TIMED_OUT>();
+  const timeout = Promise.withResolvers<typeof TIMED_OUT>();
   const timer = setTimeout(() => timeout.resolve(TIMED_OUT), Math.max(0, millis));
   try {
     return await Promise.race([promise, timeout.promise]);

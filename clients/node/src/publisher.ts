@@ -4,7 +4,7 @@ import { countEnqueued, countResolved } from './exit';
 import type { Published } from './messages';
 import type { Outgoing } from './outgoing';
 import { Outputs } from './outputs';
-import { Deferred, ignore } from './promises';
+import { ignore } from './promises';
 import { closed } from './status';
 
 /** Roughly the memory of a message's objects and promise, so that the limit also bounds tiny messages. */
@@ -13,14 +13,14 @@ const OVERHEAD_BYTES = 1024;
 interface Flush {
   lastNumber: number;
   remaining: number;
-  done: Deferred;
+  done: PromiseWithResolvers<void>;
 }
 
 /** The buffer of unconfirmed messages, with back-pressure and flushing. */
 export class Publisher implements Outcomes {
   readonly #topics = new Map<string, TopicBatcher>();
   readonly #flushes = new Set<Flush>();
-  #room: Deferred | undefined;
+  #room: PromiseWithResolvers<void> | undefined;
   #failure: { error: unknown } | undefined;
   #submitted = 0;
   #finished = 0;
@@ -52,12 +52,12 @@ export class Publisher implements Outcomes {
     const stored = this.publish(message);
     countEnqueued(this.connection.logger);
     Outputs.track(stored);
-    if (this.#bytes >= this.bufferBytes) await (this.#room ??= new Deferred()).promise;
+    if (this.#bytes >= this.bufferBytes) await (this.#room ??= Promise.withResolvers<void>()).promise;
     return { stored };
   }
 
   async flush(): Promise<void> {
-    const flush = { lastNumber: this.#submitted, remaining: this.#submitted - this.#finished, done: new Deferred() };
+    const flush = { lastNumber: this.#submitted, remaining: this.#submitted - this.#finished, done: Promise.withResolvers<void>() };
     if (flush.remaining > 0) {
       this.#flushes.add(flush);
       await flush.done.promise;

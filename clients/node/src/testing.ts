@@ -23,11 +23,11 @@ export interface EmbeddedBrokerOptions {
 }
 
 /**
- * A real broker for tests, in a child process with free loopback ports and a temporary directory. It needs Java 17.
+ * A real broker for tests, in a child process with free loopback ports and a temporary directory. It needs Java 25.
  *
  * ```ts
- * const broker = await EmbeddedBroker.start();
- * const client = new Client(broker.address);
+ * await using broker = await EmbeddedBroker.start();
+ * await using client = new Client(broker.address);
  * ```
  */
 export class EmbeddedBroker {
@@ -45,7 +45,7 @@ export class EmbeddedBroker {
     this.child.on('close', () => rmSync(files, { recursive: true, force: true }));
     this.ended = new Promise((resolve) => this.child.on('close', resolve));
     this.child.on('error', (error) => {
-      this.endReason = `cannot run ${java}: ${error.message}; install Java 17 or newer, or set JAVA_HOME`;
+      this.endReason = `cannot run ${java}: ${error.message}; install Java 25 or newer, or set JAVA_HOME`;
     });
     // The missing response reports a broker that has ended.
     this.child.stdin.on('error', () => undefined);
@@ -100,6 +100,11 @@ export class EmbeddedBroker {
     this.endReason = 'the embedded broker is closed; start a new one';
     this.child.stdin.end();
     return this.withTimeout(this.ended);
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   private call(command: string): Promise<void> {

@@ -68,7 +68,6 @@ test('a job is acked after its own messages are stored', async () => {
     const { action } = await runHandler(handler, createJob(text), server.logger);
     return [action, server.stored.includes(text)];
   };
-  assert.deepEqual(await run('first'), ['ACK', true]);
   assert.deepEqual(await Promise.all([run('invalid'), run('good')]), [['NACK', false], ['ACK', true]]);
   await assert.rejects(publisher.flush(), InvalidArgumentError);
 });

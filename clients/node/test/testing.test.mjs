@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
+import { Client } from '../dist/index.js';
 import { EmbeddedBroker } from '../dist/testing.js';
 
 // Reports its temporary directory as its address, leaves a file there, and is killed by the first command.
@@ -42,4 +43,18 @@ test('the files of a killed broker are deleted', async (t) => {
   await broker.close();
 
   assert.ok(!existsSync(broker.address));
+});
+
+test('`await using` closes a broker and a client', async (t) => {
+  const closeClient = t.mock.method(Client.prototype, 'close');
+  let files;
+  {
+    await using broker = await start(t);
+    await using client = new Client();
+    await client.flush();
+    files = broker.address;
+  }
+
+  assert.equal(closeClient.mock.callCount(), 1);
+  assert.ok(!existsSync(files));
 });

@@ -37,7 +37,7 @@ test('calls and streams at a server that does not confirm the version fail, and 
 test("a proxy's error page is retried, and not taken for an older server", async (t) => {
   /** @type {Set<unknown>} */
   const refused = new Set();
-  const proxy = createServer().on('stream', (stream, { ':path': path }) => {
+  const proxy = createServer().on('stream', (/** @type {import('node:http2').ServerHttp2Stream} */ stream, { ':path': path }) => {
     stream.on('error', () => {});
     if (refused.has(path)) return stream.respond({ 'content-type': 'application/grpc', 'grpc-status': 7 }, { endStream: true });
     refused.add(path);

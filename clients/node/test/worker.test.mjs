@@ -4,7 +4,6 @@ import { PassThrough } from 'node:stream';
 import test from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { checkHandler } from '../dist/handler.js';
-import { Deferred } from '../dist/promises.js';
 import { service } from '../dist/proto.js';
 import { stopOnSignal } from '../dist/signals.js';
 import { Stream } from '../dist/stream.js';
@@ -46,7 +45,7 @@ class Clock {
  */
 async function start(t, { handler, timeLimit = 0 } = {}) {
   const clock = new Clock(t);
-  const proceed = new Deferred();
+  const proceed = Promise.withResolvers();
   const responses = new PassThrough({ objectMode: true });
   /** @type {{ sent: string[], warnings: string[], jobs: any[] }} */
   const { sent, warnings, jobs } = { sent: [], warnings: [], jobs: [] };
@@ -180,7 +179,7 @@ test('an async handler may have a second parameter, unless that is a callback', 
 
 test('a repeated signal is absorbed, even after the drain', async (t) => {
   const clock = new Clock(t);
-  const ended = new Deferred();
+  const ended = Promise.withResolvers();
   const others = process.listenerCount('SIGTERM');
   const running = stopOnSignal(() => ended.resolve(undefined), ended.promise);
   process.listeners('SIGTERM').at(-1)?.('SIGTERM');
