@@ -28,7 +28,11 @@ COPIES = {
     "assets/iframe-worker/LICENSE": HERE / "node_modules/iframe-worker/LICENSE",
     "assets/mermaid/mermaid.js": HERE / "node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js",
     "assets/mermaid/LICENSE": HERE / "node_modules/@mermaid-js/tiny/LICENSE",
+    "assets/mermaid/THIRD_PARTY_NOTICES": HERE / "node_modules/@mermaid-js/tiny/THIRD_PARTY_NOTICES",
 }
+DIAGRAM_START = '<pre class="mermaid"><code>'
+# Material cannot recolour Mermaid's usual theme, which is unreadable on a dark page.
+DIAGRAM_CONFIG = "---\nconfig: {theme: default, look: classic}\n---\n"
 RELATIVE_LINK = re.compile(r"(?<=]\()[^:#)\s]+(?=[#)])")
 
 log = logging.getLogger("mkdocs.hooks")
@@ -118,9 +122,10 @@ def on_page_markdown(markdown: str, page: Page, **_: object) -> str:
 
 
 def on_page_content(html: str, page: Page, **_: object) -> str:
-    if 'class="mermaid"' not in html:
+    if DIAGRAM_START not in html:
         return html
-    # The script has 2.5 MB, so only pages with a diagram load it.
+    html = html.replace(DIAGRAM_START, DIAGRAM_START + DIAGRAM_CONFIG)
+    # The script has 3 MB, so only pages with a diagram load it.
     return f'{html}<script src="{get_relative_url("assets/mermaid/mermaid.js", page.url)}"></script>'
 
 
