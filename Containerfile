@@ -1,9 +1,9 @@
 # Builds an image with the server and the command line from the sources. See docs/how-to/run-in-a-container.md.
 
-# Needs a JDK 17 and Maven 3.8, or newer ones.
-ARG BUILD_IMAGE=docker.io/library/maven:3.9-eclipse-temurin-17
-# Needs Java 17 or newer, glibc, useradd, and either curl or apt-get.
-ARG BASE_IMAGE=docker.io/library/eclipse-temurin:17-jre-noble
+# Needs a JDK 25 and Maven 3.10, or newer ones.
+ARG BUILD_IMAGE=docker.io/library/maven:3.10-eclipse-temurin-25
+# Needs Java 25 or newer, glibc, useradd, and either curl or apt-get.
+ARG BASE_IMAGE=docker.io/library/eclipse-temurin:25-jre-noble
 
 # The jars are the same for all platforms, so this stage never needs emulation.
 FROM --platform=$BUILDPLATFORM $BUILD_IMAGE AS build

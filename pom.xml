@@ -59,49 +59,43 @@
     <!-- -DskipTests skips all tests. -DskipUnitTests skips all except the system tests. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
-    <lint.failOnWarning>false</lint.failOnWarning>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
 
     <arquillian.version>1.10.2.Final</arquillian.version>
-    <artemis.version>2.57.0</artemis.version>
+    <artemis.version>2.58.0</artemis.version>
     <atomikos.version>6.0.0</atomikos.version>
     <camel.version>4.22.3</camel.version>
     <assertj.version>3.27.7</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <buf.version>1.61.0</buf.version>
-    <!-- Later versions do not run on Java 17. -->
-    <derby.version>10.16.1.1</derby.version>
-    <awssdk.version>2.59.7</awssdk.version>
-    <ratis.version>3.3.0</ratis.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <derby.version>10.17.1.0</derby.version>
+    <awssdk.version>2.61.10</awssdk.version>
+    <ratis.version>3.3.1</ratis.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <cron-utils.version>9.2.1</cron-utils.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <grpc.version>1.85.1</grpc.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- The Kafka listener uses internal classes of this version, and the benchmarks compare mq with it. -->
     <kafka.version>4.4.0</kafka.version>
     <!-- The Jersey version that Payara Micro bundles. -->
-    <jersey.version>3.1.11</jersey.version>
-    <jgroups.version>5.5.7.Final</jgroups.version>
+    <jersey.version>4.0.2</jersey.version>
+    <jgroups.version>5.5.9.Final</jgroups.version>
     <jmh.version>1.37</jmh.version>
-    <junit.version>5.13.4</junit.version>
-    <!-- The Netty version that grpc-netty depends on. -->
-    <netty.version>4.2.17.Final</netty.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
-    <!-- The version in Payara 6. The client is compiled against it, so that it cannot use newer API. -->
+    <junit.version>5.14.5</junit.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <!-- The application provides OpenTelemetry. The client is compiled against this version, so that it cannot use newer API. -->
     <opentelemetry-oldest.version>1.29.0</opentelemetry-oldest.version>
-    <!-- The newest version on Maven Central. -->
-    <payara.version>6.2025.10</payara.version>
+    <payara.version>7.2026.12</payara.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- Generated code refuses a runtime that is older than protoc, and the client's users may pin an older runtime. -->
     <protoc.version>4.31.1</protoc.version>
-    <!-- The newest version that has a Linux executable on Maven Central. -->
-    <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
     <!-- A directory in target that each build empties before it copies libraries there. -->
     <fresh.libraries>none</fresh.libraries>
     <!-- The newest release. The API checks compare with it. -->
@@ -161,12 +155,12 @@
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.5</version>
+        <version>10.10</version>
       </dependency>
       <dependency>
         <groupId>net.minidev</groupId>
         <artifactId>json-smart</artifactId>
-        <version>2.6.0</version>
+        <version>2.6.1</version>
       </dependency>
       <!-- Runs on the two libraries above, so a module that uses it declares them too. -->
       <dependency>
@@ -191,7 +185,7 @@
       <dependency>
         <groupId>org.bitbucket.b_c</groupId>
         <artifactId>jose4j</artifactId>
-        <version>0.9.6</version>
+        <version>0.9.7</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -206,7 +200,7 @@
       <dependency>
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5</artifactId>
-        <version>5.4.3</version>
+        <version>5.5.1</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>
@@ -322,44 +316,44 @@
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
-        <version>1.14.0</version>
+        <version>1.17.1</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.7-28</version>
+        <version>1.6.0-3</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.7</version>
+        <version>1.1.10.13</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.microprofile</groupId>
         <artifactId>microprofile</artifactId>
-        <version>6.1</version>
+        <version>7.2</version>
         <type>pom</type>
       </dependency>
       <dependency>
         <groupId>jakarta.platform</groupId>
         <artifactId>jakarta.jakartaee-api</artifactId>
-        <version>10.0.0</version>
+        <version>11.0.0</version>
       </dependency>
       <!-- gRPC's modules depend on different versions of these libraries. The newest version works for all modules. -->
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>2.54.0</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
@@ -412,7 +406,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <proc>none</proc>
             <parameters>true</parameters>
@@ -421,7 +415,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <properties>
               <configurationParameters>
@@ -439,7 +433,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <properties>
               <configurationParameters>
@@ -460,12 +454,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-ejb-plugin</artifactId>
-          <version>3.2.1</version>
+          <version>3.3.0</version>
           <configuration>
             <ejbVersion>4.0</ejbVersion>
           </configuration>
@@ -473,7 +467,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-war-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.1</version>
           <configuration>
             <failOnMissingWebXml>false</failOnMissingWebXml>
             <attachClasses>true</attachClasses>
@@ -482,42 +476,42 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-ear-plugin</artifactId>
-          <version>3.3.0</version>
+          <version>3.4.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
+          <version>1.1.0</version>
           <configuration>
             <oldVersion>
               <file>
@@ -537,7 +531,7 @@
         <plugin>
           <groupId>org.jacoco</groupId>
           <artifactId>jacoco-maven-plugin</artifactId>
-          <version>0.8.14</version>
+          <version>0.8.16</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -566,7 +560,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.0.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -616,6 +610,9 @@
     <!-- Compiles with Error Prone and all of javac's warnings, and checks the versions of dependencies. -->
     <profile>
       <id>lint</id>
+      <properties>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -623,12 +620,12 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <failOnWarning>${lint.failOnWarning}</failOnWarning>
                 <!-- This compiler loads Error Prone once. As a javac plugin, it would be loaded for each compilation. -->
                 <compilerId>javac-with-errorprone</compilerId>
                 <showWarnings>true</showWarnings>
                 <!-- Error Prone runs in Maven's JVM and needs javac's internal packages, which .mvn/jvm.config opens. The
-                     InvalidBlockTag check is off, because it rejects Javadoc's @hidden. -->
+                     InvalidBlockTag check is off, because it rejects Javadoc's @hidden. InlineFormatString would move
+                     long messages into the logic, and MixedMutabilityReturnType rejects an early return of List.of(). -->
                 <compilerArgs>
                   <arg>-Xlint:all,-processing,-serial,-options,-classfile,-path</arg>
                   <arg>-XDcompilePolicy=simple</arg>
@@ -639,6 +636,9 @@
                   <arg>-Xep:FutureReturnValueIgnored:ERROR</arg>
                   <arg>-Xep:GuardedBy:ERROR</arg>
                   <arg>-Xep:NarrowingCompoundAssignment:ERROR</arg>
+                  <arg>-Xep:IfChainToSwitch:WARN</arg>
+                  <arg>-Xep:InlineFormatString:OFF</arg>
+                  <arg>-Xep:MixedMutabilityReturnType:OFF</arg>
                   <arg>-Xep:StringSplitter:OFF</arg>
                   <arg>-Xep:MissingSummary:OFF</arg>
                   <arg>-Xep:InvalidBlockTag:OFF</arg>
@@ -648,7 +648,7 @@
                 <dependency>
                   <groupId>org.codehaus.plexus</groupId>
                   <artifactId>plexus-compiler-javac-errorprone</artifactId>
-                  <version>2.15.0</version>
+                  <version>2.16.2</version>
                 </dependency>
                 <dependency>
                   <groupId>com.google.errorprone</groupId>
@@ -688,7 +688,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.6.2</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>build-environment</id>
@@ -698,10 +698,10 @@
                 <configuration>
                   <rules>
                     <requireMavenVersion>
-                      <version>[3.8,)</version>
+                      <version>[3.10,)</version>
                     </requireMavenVersion>
                     <requireJavaVersion>
-                      <version>[17,)</version>
+                      <version>[25,)</version>
                     </requireJavaVersion>
                     <requireUpperBoundDeps/>
                     <banDuplicatePomDependencyVersions/>
@@ -791,16 +791,6 @@
           </plugins>
         </pluginManagement>
       </build>
-    </profile>
-    <!-- Each JDK adds new warnings, so only those of the oldest one fail the lint profile. -->
-    <profile>
-      <id>no-warnings</id>
-      <activation>
-        <jdk>17</jdk>
-      </activation>
-      <properties>
-        <lint.failOnWarning>true</lint.failOnWarning>
-      </properties>
     </profile>
   </profiles>
 </project>

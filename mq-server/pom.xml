@@ -12,10 +12,6 @@
   <name>mq-server</name>
   <description>The self-contained server jar: the launcher, Payara Micro and the application.</description>
 
-  <properties>
-    <payara.directory>${project.build.directory}/payara</payara.directory>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.mq</groupId>
@@ -67,7 +63,6 @@
   <build>
     <plugins>
       <plugin>
-        <!-- To deploy an EAR, Payara Micro needs two additional jars from the full Payara Server. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
@@ -78,19 +73,32 @@
               <goal>unpack</goal>
             </goals>
             <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>fish.payara.distributions</groupId>
-                  <artifactId>payara</artifactId>
-                  <version>${payara.version}</version>
-                  <type>zip</type>
-                  <includes>**/modules/deployment-javaee-full.jar,**/modules/appclient-connector.jar</includes>
-                  <fileMappers>
-                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
-                  </fileMappers>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${payara.directory}</outputDirectory>
+              <!-- Payara Micro lacks the classes that deploy an EAR. Payara Embedded has them. -->
+              <artifact>fish.payara.extras:payara-embedded-all:${payara.version}</artifact>
+              <includes>org/glassfish/javaee/full/**,org/glassfish/appclient/server/connector/**,META-INF/hk2-locator/default</includes>
+              <outputDirectory>${project.build.directory}/ear-support</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>ear-support</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <!-- The file lists all services of Payara Embedded, one per paragraph. Keep those of the unpacked classes. -->
+                <replaceregexp file="${project.build.directory}/ear-support/META-INF/hk2-locator/default" flags="gm" replace=""
+                               match="^(#.*\R|\[(?!org\.glassfish\.(javaee\.full|appclient\.server\.connector)\.).*\R(.+\R)*\R*)"/>
+                <zip destfile="${project.build.directory}/mq-ear-support.jar" basedir="${project.build.directory}/ear-support"
+                     modificationtime="${project.build.outputTimestamp}"/>
+              </target>
             </configuration>
           </execution>
         </executions>

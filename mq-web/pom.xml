@@ -14,7 +14,7 @@
   <description>The HTTP API: REST, metrics and the console.</description>
 
   <properties>
-    <preact.version>10.26.4</preact.version>
+    <preact.version>10.28.0</preact.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
     <console.libraries>${project.build.directory}/console-libraries</console.libraries>
@@ -57,13 +57,13 @@
     <dependency>
       <groupId>org.glassfish.grizzly</groupId>
       <artifactId>grizzly-http-server</artifactId>
-      <version>4.0.2</version>
+      <version>5.0.3</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <version>2.4</version>
+      <version>2.7</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>
@@ -74,7 +74,7 @@
       <plugin>
         <groupId>io.smallrye</groupId>
         <artifactId>smallrye-open-api-maven-plugin</artifactId>
-        <version>4.1.1</version>
+        <version>4.3.5</version>
         <configuration>
           <skip>${codegen.skip}</skip>
           <openApiVersion>3.0.3</openApiVersion>

@@ -93,8 +93,8 @@
               <goal>unpack</goal>
             </goals>
             <configuration>
-              <artifact>fish.payara.distributions:payara:${payara.version}:zip</artifact>
-              <includes>*/glassfish/legal/*</includes>
+              <artifact>fish.payara.extras:payara-micro:${payara.version}</artifact>
+              <includes>MICRO-INF/legal/*</includes>
               <outputDirectory>${project.build.directory}/payara</outputDirectory>
             </configuration>
           </execution>
@@ -133,7 +133,7 @@
         <dependency>
           <groupId>org.yaml</groupId>
           <artifactId>snakeyaml</artifactId>
-          <version>2.5</version>
+          <version>2.7</version>
           <scope>test</scope>
         </dependency>
         <!-- Records the cost of each test class. -->
@@ -205,31 +205,31 @@
     <profile>
       <id>lint</id>
       <properties>
-        <flink.version>2.2.1</flink.version>
+        <flink.version>2.3.0</flink.version>
       </properties>
       <dependencies>
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-test</artifactId>
-          <version>4.2.0</version>
+          <version>4.2.1</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-autoconfigure</artifactId>
-          <version>4.2.0</version>
+          <version>4.2.1</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>org.springframework</groupId>
           <artifactId>spring-web</artifactId>
-          <version>7.1.0</version>
+          <version>7.1.1</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>org.springframework</groupId>
           <artifactId>spring-jms</artifactId>
-          <version>7.1.0</version>
+          <version>7.1.1</version>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -246,14 +246,14 @@
         <dependency>
           <groupId>org.eclipse.microprofile.config</groupId>
           <artifactId>microprofile-config-api</artifactId>
-          <version>3.1</version>
+          <version>3.1.3</version>
           <scope>test</scope>
         </dependency>
         <!-- Compiling needs only these jars, and not their dependencies. -->
         <dependency>
           <groupId>org.mockito</groupId>
           <artifactId>mockito-core</artifactId>
-          <version>5.20.0</version>
+          <version>5.25.0</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>
@@ -265,7 +265,7 @@
         <dependency>
           <groupId>org.springframework.kafka</groupId>
           <artifactId>spring-kafka</artifactId>
-          <version>4.2.0</version>
+          <version>4.2.1</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>

@@ -27,6 +27,12 @@
         <artifactId>slf4j-api</artifactId>
         <version>1.7.36</version>
       </dependency>
+      <!-- Kafka's own version. Later ones need SLF4J 2. -->
+      <dependency>
+        <groupId>org.bitbucket.b_c</groupId>
+        <artifactId>jose4j</artifactId>
+        <version>0.9.6</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -40,7 +46,7 @@
     <dependency>
       <groupId>org.apache.logging.log4j</groupId>
       <artifactId>log4j-slf4j-impl</artifactId>
-      <version>2.25.5</version>
+      <version>2.26.1</version>
       <scope>runtime</scope>
     </dependency>
   </dependencies>

@@ -56,7 +56,7 @@
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
-      <version>2.25.2</version>
+      <version>2.26.4</version>
     </dependency>
     <dependency>
       <groupId>io.mq</groupId>

@@ -26,11 +26,11 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- swagger-request-validator-core pulls in Jackson modules of incompatible versions. -->
+      <!-- openapi-request-validator-core pulls in Jackson modules of incompatible versions. -->
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
-        <version>2.21.1</version>
+        <version>2.23.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -131,7 +131,8 @@
                 <artifactItem>
                   <groupId>fish.payara.distributions</groupId>
                   <artifactId>payara</artifactId>
-                  <version>${payara.version}</version>
+                  <!-- The newest version on Maven Central. -->
+                  <version>7.2025.1</version>
                   <type>zip</type>
                   <destFileName>payara.zip</destFileName>
                 </artifactItem>
@@ -139,13 +140,7 @@
                   <groupId>fish.payara.extras</groupId>
                   <artifactId>payara-micro</artifactId>
                   <version>${payara.version}</version>
-                  <destFileName>payara-micro-6.jar</destFileName>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>fish.payara.extras</groupId>
-                  <artifactId>payara-micro</artifactId>
-                  <version>7.2026.11</version>
-                  <destFileName>payara-micro-7.jar</destFileName>
+                  <destFileName>payara-micro.jar</destFileName>
                 </artifactItem>
               </artifactItems>
             </configuration>
@@ -266,13 +261,13 @@
         <dependency>
           <groupId>org.seleniumhq.selenium</groupId>
           <artifactId>selenium-chrome-driver</artifactId>
-          <version>4.53.0</version>
+          <version>4.55.0</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>com.deque.html.axe-core</groupId>
           <artifactId>selenium</artifactId>
-          <version>4.11.1</version>
+          <version>4.14.1</version>
           <scope>test</scope>
           <!-- The tests need only axe-core's script. They inject it themselves, once per page instead of once per
                check. -->
@@ -311,15 +306,14 @@
         <!-- Validates requests and responses against the server's OpenAPI document. -->
         <dependency>
           <groupId>com.atlassian.oai</groupId>
-          <artifactId>swagger-request-validator-core</artifactId>
-          <!-- Later versions do not run on Java 17. -->
-          <version>2.46.1</version>
+          <artifactId>openapi-request-validator-core</artifactId>
+          <version>3.0.0</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>org.eclipse.parsson</groupId>
           <artifactId>parsson</artifactId>
-          <version>1.1.7</version>
+          <version>1.1.9</version>
           <scope>test</scope>
         </dependency>
         <dependency>

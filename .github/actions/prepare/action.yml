@@ -9,6 +9,11 @@ runs:
     # Without ip, the campaigns would leave out the network faults.
     - run: apt-get update -qq && apt-get install -qq --no-install-recommends iproute2
       shell: sh
+    # Debian 12 has no package for this version.
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 25
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none

@@ -1,4 +1,4 @@
-"""For tests: jobs to call a handler with, and a real broker that needs Java 17 and mq-embedded.jar."""
+"""For tests: jobs to call a handler with, and a real broker that needs Java 25 and mq-embedded.jar."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ class EmbeddedBroker:
             self._process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0)
         except OSError as error:
             self._files.cleanup()
-            raise RuntimeError(f"cannot run {java}: {error}; install Java 17 or newer, or set JAVA_HOME") from error
+            raise RuntimeError(f"cannot run {java}: {error}; install Java 25 or newer, or set JAVA_HOME") from error
         try:
             addresses = self._response()
         except BaseException:

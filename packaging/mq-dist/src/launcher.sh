@@ -50,12 +50,12 @@ java_command() {
 
 # Sets $java. It reads the version from a file, since asking Java would add to the time of every command.
 find_java() {
-    advice="install Java 17 or newer, or set JAVA_HOME to one"
+    advice="install Java 25 or newer, or set JAVA_HOME to one"
     java=$(java_command java)
     [ -n "$java" ] || die "java was not found; $advice"
     real_java=$(readlink -f "$java")
     java_home=${real_java%/bin/java}
-    if grep -Eqs '^JAVA_VERSION="([1-9]|1[0-6])[^0-9]' "${java_home%/jre}/release"; then
+    if grep -Eqs '^JAVA_VERSION="(1?[0-9]|2[0-4])[^0-9]' "${java_home%/jre}/release"; then
         die "$java is too old; $advice"
     fi
 }

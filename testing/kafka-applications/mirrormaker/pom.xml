@@ -11,7 +11,7 @@
   <description>Downloads MirrorMaker 2 and Kafka's tools into target/dependency, for the script move.</description>
 
   <properties>
-    <kafka.version>4.3.2</kafka.version>
+    <kafka.version>4.4.0</kafka.version>
   </properties>
 
   <dependencies>

@@ -57,12 +57,12 @@
       <source>${project.basedir}/../mq-ear/target/mq.ear</source>
       <outputDirectory>mq</outputDirectory>
     </file>
+    <file>
+      <source>${project.build.directory}/mq-ear-support.jar</source>
+      <outputDirectory>MICRO-INF/runtime</outputDirectory>
+    </file>
   </files>
   <fileSets>
-    <fileSet>
-      <directory>${payara.directory}</directory>
-      <outputDirectory>MICRO-INF/runtime</outputDirectory>
-    </fileSet>
     <fileSet>
       <!-- The core classes for the preflight checks, which run in a separate class loader before Payara boots. -->
       <directory>${project.basedir}/../broker/mq-core/target/classes</directory>

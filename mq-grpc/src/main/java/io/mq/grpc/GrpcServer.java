@@ -189,7 +189,7 @@ public final class GrpcServer implements Closeable {
             server.start();
             health.startOn(queries);
             sendBudget.startOn(queries);
-            var unused = queries.scheduleWithFixedDelay(
+            var _ = queries.scheduleWithFixedDelay(
                     sessions::endUnauthorized,
                     SESSION_CHECK_INTERVAL.toMillis(),
                     SESSION_CHECK_INTERVAL.toMillis(),

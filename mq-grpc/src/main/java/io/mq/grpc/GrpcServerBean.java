@@ -56,7 +56,7 @@ public class GrpcServerBean {
         }
         broker.status().setGrpcAddresses(server.addresses());
         if (broker.status().cluster().isPresent()) {
-            var unused = server.loadForwardingClasses();
+            var _ = server.loadForwardingClasses();
         }
         StartupReport.started(
                 "grpc",

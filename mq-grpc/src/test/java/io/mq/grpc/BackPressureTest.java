@@ -90,7 +90,7 @@ class BackPressureTest {
     @Test
     void messageLargerThanFlowControlWindowIsDelivered() {
         server.createTopic("t", 1);
-        var unused = server.queue()
+        var _ = server.queue()
                 .publish(Requests.message("t", new byte[1_000_000]).build());
 
         SubscribeClient tail =

@@ -40,7 +40,7 @@ class CompressedRequestsTest {
     final ServerFixture follower = ServerFixture.with().ledBy(leadership);
 
     /** Whether a call reaches the leader directly or is forwarded by another node. */
-    private enum Way {
+    enum Way {
         DIRECT,
         FORWARDED
     }
@@ -198,7 +198,7 @@ class CompressedRequestsTest {
     @Test
     void forwardedCompressedRequestIsCountedAtItsDecompressedSize() throws Exception {
         MessageQueueServiceBlockingStub queue = follower.queue().withCompression("gzip");
-        var unused = queue.publish(Requests.message("t", "connected").build());
+        var _ = queue.publish(Requests.message("t", "connected").build());
         long before = follower.broker().status().counters().forwarded().bytes();
 
         assertThat(queue.publish(Requests.message("t", "x".repeat(1000)).build())

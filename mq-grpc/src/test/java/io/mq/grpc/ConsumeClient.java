@@ -30,20 +30,20 @@ final class ConsumeClient extends BidiStreamClient<ConsumeRequest, ConsumeRespon
     /** Opens a call that reads only the first response. */
     static ConsumeClient openWithoutReading(MessageQueueServiceStub stub) {
         ConsumeClient opened = new ConsumeClient(false);
-        var unused = stub.consume(opened);
+        var _ = stub.consume(opened);
         return opened;
     }
 
     static ConsumeClient open(MessageQueueServiceStub stub) {
         ConsumeClient opened = new ConsumeClient(true);
-        var unused = stub.consume(opened);
+        var _ = stub.consume(opened);
         return opened;
     }
 
     /** Opens a Join call, which uses the same message types as Consume. */
     static ConsumeClient openJoin(MessageQueueServiceStub stub) {
         ConsumeClient opened = new ConsumeClient(true);
-        var unused = stub.join(opened);
+        var _ = stub.join(opened);
         return opened;
     }
 

@@ -45,7 +45,7 @@ class ConsumeTest {
     }
 
     private void publish(String topic, int partition, RecordBatch batch) {
-        var unused = server.queue()
+        var _ = server.queue()
                 .publishBatch(PublishBatchRequest.newBuilder()
                         .setTopic(topic)
                         .setPartition(partition)
@@ -197,7 +197,7 @@ class ConsumeTest {
         consumer.nextPayloads(2);
         assertThat(consumer.commit(before, 2).getCommittedOffset()).isEqualTo(2);
 
-        var unused = server.queue()
+        var _ = server.queue()
                 .seek(SeekRequest.newBuilder()
                         .setTopic("t")
                         .setConsumerGroup("g")
@@ -330,7 +330,7 @@ class ConsumeTest {
     void deletedTopicEndsTheStream() throws Exception {
         ConsumeClient consumer = join("c1");
         consumer.nextAssigned();
-        var unused = server.queue()
+        var _ = server.queue()
                 .deleteTopic(
                         io.mq.proto.DeleteTopicRequest.newBuilder().setName("t").build());
         assertThatEnd(consumer.awaitFailure()).hasCode(Code.ABORTED).hasReason(Reason.TOPIC_DELETED);

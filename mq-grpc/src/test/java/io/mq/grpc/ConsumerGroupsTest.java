@@ -24,7 +24,7 @@ class ConsumerGroupsTest {
     }
 
     private void delete(String group) {
-        var unused = server.queue()
+        var _ = server.queue()
                 .deleteConsumerGroup(DeleteConsumerGroupRequest.newBuilder()
                         .setConsumerGroup(group)
                         .build());
@@ -37,7 +37,7 @@ class ConsumerGroupsTest {
         for (int i = 0; i < 3; i++) {
             server.queue().publish(Requests.message("t", "x").setPartition(1).build());
         }
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 1, 1));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 1, 1));
         SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
         tail.await(2);
         // Each partition's reader starts on its own, so the empty partition can be the later one.
@@ -126,7 +126,7 @@ class ConsumerGroupsTest {
     @Test
     void groupWithMembersCannotBeDeleted() {
         server.createTopic("t", 1);
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 0));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, 0));
         server.subscribe(Requests.member("t", "g", "c"));
         await().until(() -> server.broker().status().subscriptions() == 1);
 
@@ -142,7 +142,7 @@ class ConsumerGroupsTest {
         server.createTopic("t", 1);
         server.publish("t", "m0");
         server.publish("t", "m1");
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
 
         delete("g");
 

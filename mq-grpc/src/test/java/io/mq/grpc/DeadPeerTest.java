@@ -42,7 +42,7 @@ class DeadPeerTest {
                     MessageQueueServiceGrpc.newStub(server.newChannel(proxy.address(), builder -> {})),
                     Requests.member("t", "g", "dead"));
             dead.await(2);
-            var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
+            var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
             SubscribeClient successor = server.subscribe(Requests.member("t", "g", "heir"));
             await().until(() -> server.broker().status().subscriptions() == 2);
             assertThat(openSockets()).isEqualTo(2);

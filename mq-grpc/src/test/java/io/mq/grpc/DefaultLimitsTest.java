@@ -24,7 +24,7 @@ class DefaultLimitsTest {
         Arrays.fill(payload, (byte) 0x5A);
         server.createTopic("t", 1);
 
-        var unused = server.queue().publish(Requests.message("t", payload).build());
+        var _ = server.queue().publish(Requests.message("t", payload).build());
         Message received = server.subscribe(Requests.reader("t")).await(1).get(0);
 
         assertThat(Arrays.equals(received.getPayload().toByteArray(), payload)).isTrue();

@@ -32,7 +32,7 @@ class FetchTest {
     }
 
     private void publish(RecordBatch batch) {
-        var unused = server.queue()
+        var _ = server.queue()
                 .publishBatch(PublishBatchRequest.newBuilder()
                         .setTopic("t")
                         .setBatch(batch)

@@ -150,8 +150,7 @@ class ForwardingTest {
 
     @Test
     void forwardedCallsAreCounted() {
-        var unused =
-                follower.queue().publish(Requests.message("t", new byte[1000]).build());
+        var _ = follower.queue().publish(Requests.message("t", new byte[1000]).build());
 
         ForwardingCounters metrics = follower.broker().status().counters().forwarded();
         assertThat(metrics.calls()).isEqualTo(1);

@@ -45,7 +45,7 @@ class GroupSharingTest {
 
     private void publishTo(int partition, String... payloads) {
         for (String payload : payloads) {
-            var unused = server.queue()
+            var _ = server.queue()
                     .publish(Requests.message("t", payload)
                             .setPartition(partition)
                             .build());
@@ -138,7 +138,7 @@ class GroupSharingTest {
         SubscribeClient lost =
                 SubscribeClient.reading(MessageQueueServiceGrpc.newStub(connection), Requests.member("t", "g", "lost"));
         lost.await(2);
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
         SubscribeClient successor = server.subscribe(Requests.member("t", "g", "heir"));
         awaitOwners("g", Map.of("lost", List.of(0), "heir", List.of()));
 
@@ -153,7 +153,7 @@ class GroupSharingTest {
         publishTo(0, "m0", "m1");
         SubscribeClient first = server.subscribe(Requests.member("t", "g", "twin"));
         first.await(2);
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
 
         SubscribeClient second = server.subscribe(Requests.member("t", "g", "twin"));
 
@@ -215,7 +215,7 @@ class GroupSharingTest {
             SubscribeClient tail = server.subscribe(Requests.member("t", "g", "c"));
             assertThat(tail.await(2)).extracting(Message::getDeliveryAttempt).containsExactly(attempt, attempt);
         }
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
         publishTo(0, "m2");
 
         SubscribeClient last = server.subscribe(Requests.member("t", "g", "c"));
@@ -235,7 +235,7 @@ class GroupSharingTest {
         SubscribeClient b = server.subscribe(Requests.member("t", "g", "b"));
         awaitOwners("g", Map.of("a", List.of(0), "b", List.of()));
 
-        var unused = server.queue()
+        var _ = server.queue()
                 .alterTopic(AlterTopicRequest.newBuilder()
                         .setName("t")
                         .setPartitions(2)

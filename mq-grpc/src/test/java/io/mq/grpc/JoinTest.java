@@ -29,7 +29,7 @@ class JoinTest {
     @BeforeEach
     void publish() {
         server.createTopic("t", 1);
-        var unused = server.queue()
+        var _ = server.queue()
                 .publishBatch(PublishBatchRequest.newBuilder()
                         .setTopic("t")
                         .setBatch(ProducedBatches.of("a", "b", "c"))
@@ -80,7 +80,7 @@ class JoinTest {
         ConsumeClient member = join();
         long generation = member.nextAssigned().getGeneration();
 
-        var unused = server.queue()
+        var _ = server.queue()
                 .seek(SeekRequest.newBuilder()
                         .setTopic("t")
                         .setConsumerGroup("g")

@@ -15,7 +15,7 @@ class KeepConnectionTest {
 
     private BidiStreamClient<KeepConnectionRequest, KeepConnectionResponse> sendAndHalfClose(boolean isResume) {
         var client = new BidiStreamClient<KeepConnectionRequest, KeepConnectionResponse>(true) {};
-        var unused = server.calls().keepConnection(client);
+        var _ = server.calls().keepConnection(client);
         client.send(KeepConnectionRequest.newBuilder()
                 .setConnectionId(1)
                 .setResume(isResume)

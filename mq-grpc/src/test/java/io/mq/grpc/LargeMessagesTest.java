@@ -30,7 +30,7 @@ class LargeMessagesTest {
     void store() {
         server.createTopic("t", 1);
         server.publish("t", "small");
-        var unused = server.queue()
+        var _ = server.queue()
                 .publish(Requests.message("t", new byte[LARGE_BYTES]).build());
         server.publish("t", "behind");
         // A committed offset keeps the group in existence while it has no members.

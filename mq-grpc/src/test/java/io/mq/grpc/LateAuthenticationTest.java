@@ -55,7 +55,7 @@ class LateAuthenticationTest {
 
     /** Returns once the channel is connected and the server has received its earlier calls. */
     private void roundTrip() {
-        var unused = HealthGrpc.newBlockingStub(node.channel()).check(HealthCheckRequest.getDefaultInstance());
+        var _ = HealthGrpc.newBlockingStub(node.channel()).check(HealthCheckRequest.getDefaultInstance());
     }
 
     private void put(AccessEntry entry) {

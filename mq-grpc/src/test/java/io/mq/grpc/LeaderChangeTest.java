@@ -67,7 +67,7 @@ class LeaderChangeTest {
 
     /** Waits until the node has received all earlier requests on the connection, by sending a ping after them. */
     private void awaitRequestsReceived() {
-        var unused = AdminServiceGrpc.newBlockingStub(node.channel()).ping(PingRequest.getDefaultInstance());
+        var _ = AdminServiceGrpc.newBlockingStub(node.channel()).ping(PingRequest.getDefaultInstance());
     }
 
     private static void assertIsStored(Future<PublishResponse> call) throws Exception {

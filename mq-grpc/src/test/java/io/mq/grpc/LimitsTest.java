@@ -51,7 +51,7 @@ class LimitsTest {
             "mq.limits.in-flight-bytes-max=1MiB");
 
     private void publish(PublishRequest.Builder request) {
-        var unused = server.queue().publish(request.build());
+        var _ = server.queue().publish(request.build());
     }
 
     private static void assertReached(String key, int max, ThrowingCallable call) {
@@ -169,7 +169,7 @@ class LimitsTest {
     }
 
     private void commitWith(String metadata) {
-        var unused = server.queue()
+        var _ = server.queue()
                 .commitOffset(Requests.commit("t", "g", 0, 0).toBuilder()
                         .setMetadata(metadata)
                         .build());
@@ -183,7 +183,7 @@ class LimitsTest {
 
         assertReached("mq.limits.topics-max", 4, () -> server.createTopic("e", 1));
         assertThatCode(() -> server.createTopic("a", 1)).doesNotThrowAnyException();
-        var unused = server.queue()
+        var _ = server.queue()
                 .deleteTopic(DeleteTopicRequest.newBuilder().setName("a").build());
         assertThatCode(() -> server.createTopic("e", 1)).doesNotThrowAnyException();
     }
@@ -207,7 +207,7 @@ class LimitsTest {
     }
 
     private void alter(String name, int partitions) {
-        var unused = server.queue()
+        var _ = server.queue()
                 .alterTopic(AlterTopicRequest.newBuilder()
                         .setName(name)
                         .setPartitions(partitions)
@@ -218,7 +218,7 @@ class LimitsTest {
     void groupsThatCommitAreLimited() {
         server.createTopic("t", 1);
         for (String group : List.of("g", "h")) {
-            var unused = server.queue().commitOffset(Requests.commit("t", group, 0, 0));
+            var _ = server.queue().commitOffset(Requests.commit("t", group, 0, 0));
         }
 
         assertReached("mq.limits.groups-max", 2, () -> server.queue().commitOffset(Requests.commit("t", "i", 0, 0)));

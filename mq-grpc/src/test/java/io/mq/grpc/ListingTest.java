@@ -114,7 +114,7 @@ class ListingTest {
             server.createTopic(name, 1);
         }
         String token = topics("", "", 2).getNextPageToken();
-        var unused = server.queue()
+        var _ = server.queue()
                 .deleteTopic(
                         io.mq.proto.DeleteTopicRequest.newBuilder().setName("b").build());
 
@@ -137,7 +137,7 @@ class ListingTest {
     void pageSizeIsCappedAtOneThousand() {
         server.createTopic("t", 1);
         for (int i = 0; i < 1001; i++) {
-            var unused = server.queue().commitOffset(Requests.commit("t", "group-%04d".formatted(i), 0, 0));
+            var _ = server.queue().commitOffset(Requests.commit("t", "group-%04d".formatted(i), 0, 0));
         }
 
         ListConsumerGroupsResponse first = groups("", "", 5000);
@@ -151,7 +151,7 @@ class ListingTest {
     @Test
     void groupsWithOffsetsAndGroupsWithMembersAreListedInOrderInPages() {
         server.createTopic("t", 1);
-        var unused = server.queue().commitOffset(Requests.commit("t", "b-committed", 0, 0));
+        var _ = server.queue().commitOffset(Requests.commit("t", "b-committed", 0, 0));
         server.subscribe(Requests.member("t", "a-live", "c"));
         server.subscribe(Requests.member("t", "c-live", "c"));
         org.awaitility.Awaitility.await().until(() -> server.broker().status().subscriptions() == 2);

@@ -37,7 +37,7 @@ class ManyHeadersTest {
         Record record = record();
         ByteString region = Records.newBuilder().addRecords(record).build().toByteString();
         server.createTopic("t", 1);
-        var unused = server.queue()
+        var _ = server.queue()
                 .publishBatch(PublishBatchRequest.newBuilder()
                         .setTopic("t")
                         .setBatch(ProducedBatches.withChecksum(1, 0, region, region.size()))

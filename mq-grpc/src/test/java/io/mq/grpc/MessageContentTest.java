@@ -50,7 +50,7 @@ class MessageContentTest {
     }
 
     private void assertRoundTrips(PublishRequest request) {
-        var unused = server.queue().publish(request);
+        var _ = server.queue().publish(request);
         Message received = server.subscribe(Requests.reader("t")).await(1).get(0);
 
         assertThat(received.getPayload()).as("payload, seed %d", seed).isEqualTo(request.getPayload());
@@ -122,7 +122,7 @@ class MessageContentTest {
         List<RawHeader> mixed = List.of(header("a", "ff"), header("n", null), header("a", "32"));
         var tombstone = request().setNullPayload(true).setCreateTime(0);
         for (List<RawHeader> headers : List.of(List.<RawHeader>of(), repeated, mixed)) {
-            var unused = server.queue()
+            var _ = server.queue()
                     .publish(tombstone.clone().addAllHeaderList(headers).build());
         }
 
@@ -205,7 +205,7 @@ class MessageContentTest {
     void emptyKeyDiffersFromNoKey() {
         assertRoundTrips(request().setKey(ByteString.EMPTY).build());
         Map<Boolean, String> withoutKey = Map.of(false, "no key");
-        var unused = server.queue()
+        var _ = server.queue()
                 .publish(Requests.message("t", withoutKey.get(false)).build());
 
         Message second = server.subscribe(Requests.reader("t")).await(2).get(1);
@@ -241,7 +241,7 @@ class MessageContentTest {
                 request.setKey(bytes(random.nextInt(20)));
             }
             requests[i] = request.build();
-            var unused = server.queue().publish(requests[i]);
+            var _ = server.queue().publish(requests[i]);
         }
 
         var received = server.subscribe(Requests.reader("t")).await(requests.length);

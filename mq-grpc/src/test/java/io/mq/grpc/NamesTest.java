@@ -40,7 +40,7 @@ class NamesTest {
     void validNameWorksForTopicsGroupsAndConsumers(String name) {
         assertThatCode(() -> {
                     server.createTopic(name, 1);
-                    var unused = server.queue().commitOffset(Requests.commit(name, name, 0, 0));
+                    var _ = server.queue().commitOffset(Requests.commit(name, name, 0, 0));
                     SubscribeClient tail = server.subscribe(Requests.member(name, name, name));
                     server.publish(name, "x");
                     tail.await(1);

@@ -106,7 +106,7 @@ class OffsetsTest {
     @Test
     void unicodeMetadataOfMaximumLengthIsPreserved() {
         String metadata = "größe 鍵 😀 " + "x".repeat(4096 - 11);
-        var unused = server.queue()
+        var _ = server.queue()
                 .commitOffset(Requests.commit("t", "g", 0, 1).toBuilder()
                         .setMetadata(metadata)
                         .build());
@@ -120,7 +120,7 @@ class OffsetsTest {
         server.createTopic("two", 2);
         server.queue().publish(Requests.message("two", "x").setPartition(1).build());
         Instant before = Instant.now().minusMillis(1);
-        var unused = server.queue()
+        var _ = server.queue()
                 .commitOffset(CommitOffsetRequest.newBuilder()
                         .setTopic("two")
                         .setConsumerGroup("g")
@@ -181,7 +181,7 @@ class OffsetsTest {
     @Test
     void deletingTopicDeletesItsCommittedOffsets() {
         commit(2);
-        var unused = server.queue()
+        var _ = server.queue()
                 .deleteTopic(
                         io.mq.proto.DeleteTopicRequest.newBuilder().setName("t").build());
         server.createTopic("t", 1);

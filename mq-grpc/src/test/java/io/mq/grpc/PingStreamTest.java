@@ -120,7 +120,7 @@ class PingStreamTest {
 
         static Echo open(ManagedChannel channel, boolean isReading) {
             Echo opened = new Echo(isReading);
-            var unused = AdminServiceGrpc.newStub(channel).pingStream(opened);
+            var _ = AdminServiceGrpc.newStub(channel).pingStream(opened);
             return opened;
         }
 

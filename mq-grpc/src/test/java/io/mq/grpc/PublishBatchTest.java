@@ -106,7 +106,7 @@ class PublishBatchTest {
     }
 
     private void validateCompressed(String topic, boolean validates) {
-        var unused = server.queue()
+        var _ = server.queue()
                 .alterTopic(AlterTopicRequest.newBuilder()
                         .setName(topic)
                         .setConfig(TopicConfig.newBuilder().setValidateCompressed(validates))

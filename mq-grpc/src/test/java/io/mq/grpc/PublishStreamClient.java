@@ -26,7 +26,7 @@ final class PublishStreamClient extends BidiStreamClient<PublishStreamRequest, P
 
     private static PublishStreamClient open(MessageQueueServiceStub stub, boolean reads) {
         PublishStreamClient opened = new PublishStreamClient(reads);
-        var unused = stub.publishStream(opened);
+        var _ = stub.publishStream(opened);
         return opened;
     }
 

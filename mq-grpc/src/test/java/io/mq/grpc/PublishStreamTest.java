@@ -225,7 +225,7 @@ class PublishStreamTest {
         RecordBatch damaged = withSequence(ProducedBatches.notCompressed(), epoch, 0);
         RecordBatch good = withSequence(ProducedBatches.compressed("a", "b"), epoch, 0);
         // The stream is already open. The new setting applies from the next frame.
-        var unused = server.queue()
+        var _ = server.queue()
                 .alterTopic(AlterTopicRequest.newBuilder()
                         .setName("t")
                         .setConfig(TopicConfig.newBuilder().setValidateCompressed(true))
@@ -324,7 +324,7 @@ class PublishStreamTest {
     void framesFailAfterTopicIsDeleted() throws Exception {
         PublishStreamClient frames = open();
         frames.init("t", 0);
-        var unused = server.queue()
+        var _ = server.queue()
                 .deleteTopic(
                         io.mq.proto.DeleteTopicRequest.newBuilder().setName("t").build());
         assertThat(frames.publish(0, ProducedBatches.of("a")).getFailed().getReason())

@@ -75,7 +75,7 @@ class PublishTest {
     void messageIdsAreNotReusedAfterTopicIsRecreated() {
         server.createTopic("t", 1);
         PublishResponse old = server.publish("t", "a");
-        var unused = server.queue()
+        var _ = server.queue()
                 .deleteTopic(
                         io.mq.proto.DeleteTopicRequest.newBuilder().setName("t").build());
         server.createTopic("t", 1);
@@ -208,7 +208,7 @@ class PublishTest {
     void deadLetterGoesToTheDeadLetterTopicWhichIsCreatedOnce() {
         server.createTopic("t", 3);
         for (String payload : List.of("bad-1", "bad-2")) {
-            var unused = server.queue()
+            var _ = server.queue()
                     .publish(Requests.message("t", payload)
                             .setDlq(true)
                             .putHeaders("why", "poison")

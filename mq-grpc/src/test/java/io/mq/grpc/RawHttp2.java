@@ -122,12 +122,12 @@ final class RawHttp2 implements Closeable {
         }
     }
 
-    /** Half-closes the stream. */
     /** Sends a full frame of an unknown type, which the server reads and discards. */
     void filler() throws IOException {
         send(0x7f, 0, 0, new byte[FRAME_BYTES_MAX]);
     }
 
+    /** Half-closes the stream. */
     void endRequest(int stream) throws IOException {
         send(DATA, END_STREAM, stream, new byte[0]);
     }

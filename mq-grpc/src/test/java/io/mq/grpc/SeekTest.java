@@ -56,7 +56,7 @@ class SeekTest {
     }
 
     private void commit(long offset) {
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, offset));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, offset));
     }
 
     @Test
@@ -79,7 +79,7 @@ class SeekTest {
     void commitOfMessagesDeliveredBeforeSeekIsFenced() {
         server.createTopic("large", 1);
         for (int i = 0; i < 3; i++) {
-            var unused = server.queue()
+            var _ = server.queue()
                     .publish(Requests.message("large", new byte[1 << 20]).build());
         }
         SubscribeClient tail = SubscribeClient.notReading(server.calls(), Requests.member("large", "g", "c"));
@@ -149,7 +149,7 @@ class SeekTest {
         commit(3);
         seek(request(EARLIEST));
         assertThatCall(() -> commit(3)).hasReason(Reason.COMMIT_FENCED);
-        var unused = server.queue()
+        var _ = server.queue()
                 .deleteConsumerGroup(io.mq.proto.DeleteConsumerGroupRequest.newBuilder()
                         .setConsumerGroup("g")
                         .build());

@@ -38,7 +38,7 @@ class SlowReadersTest {
     void store() {
         server.createTopic("t", 1);
         for (int i = 0; i < MESSAGES; i++) {
-            var unused = server.queue()
+            var _ = server.queue()
                     .publish(Requests.message("t", new byte[LARGE_BYTES]).build());
         }
     }

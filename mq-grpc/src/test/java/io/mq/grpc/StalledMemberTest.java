@@ -35,7 +35,7 @@ class StalledMemberTest {
         SubscribeClient stalled = SubscribeClient.notReading(
                 MessageQueueServiceGrpc.newStub(smallWindow()), Requests.member("t", "g", "stalled"));
         await().until(() -> server.broker().status().subscriptions() == 1);
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 5));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, 5));
         SubscribeClient successor = server.subscribe(Requests.member("t", "g", "heir"));
 
         assertThat(successor.await(55).get(0).getOffset()).isEqualTo(5);

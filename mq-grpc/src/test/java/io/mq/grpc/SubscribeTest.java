@@ -191,7 +191,7 @@ class SubscribeTest {
     void committedOffsetOverridesStartPosition() {
         server.createTopic("t", 1);
         publish("t", 4);
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, 1));
 
         SubscribeClient tail = server.subscribe(
                 Requests.member("t", "g", "c").toBuilder().setStart(offset(3)).build());
@@ -275,7 +275,7 @@ class SubscribeTest {
         SubscribeClient tail = server.subscribe(Requests.reader("t", Requests.LATEST));
         await().until(() -> server.broker().status().subscriptions() == 1);
 
-        var unused = server.queue()
+        var _ = server.queue()
                 .alterTopic(AlterTopicRequest.newBuilder()
                         .setName("t")
                         .setPartitions(2)

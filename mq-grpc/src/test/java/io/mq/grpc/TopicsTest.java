@@ -37,7 +37,7 @@ class TopicsTest {
     }
 
     private void delete(String name) {
-        var unused = server.queue()
+        var _ = server.queue()
                 .deleteTopic(DeleteTopicRequest.newBuilder().setName(name).build());
     }
 
@@ -278,7 +278,7 @@ class TopicsTest {
     }
 
     private void create(TopicConfig.Builder config) {
-        var unused = server.queue()
+        var _ = server.queue()
                 .createTopic(Requests.topic("t", 1).setConfig(config).build());
     }
 

@@ -68,7 +68,7 @@ class TransactStreamTest {
 
     private void open(MessageQueueServiceStub stub) {
         stream = new BidiStreamClient<>(true) {};
-        var unused = stub.transactStream(stream);
+        var _ = stub.transactStream(stream);
     }
 
     private static TransactionPublish.Builder to(String topic, String payload) {
@@ -248,7 +248,7 @@ class TransactStreamTest {
     void shutdownAnswersTheRunningRequestBeforeItEndsTheStream() throws Exception {
         // The server ends this stream after it has told the other one to end.
         var pings = new BidiStreamClient<PingRequest, PingResponse>(true) {};
-        var unused = AdminServiceGrpc.newStub(server.channel()).pingStream(pings);
+        var _ = AdminServiceGrpc.newStub(server.channel()).pingStream(pings);
         pings.send(PingRequest.getDefaultInstance());
         pings.next();
         server.disk().holdFsyncs();

@@ -143,7 +143,7 @@ class UnreadableRecordsTest {
 
     @Test
     void compressedRecordsAreCheckedWhenValidationIsEnabled() {
-        var unused = server.queue()
+        var _ = server.queue()
                 .alterTopic(AlterTopicRequest.newBuilder()
                         .setName("t")
                         .setConfig(TopicConfig.newBuilder().setValidateCompressed(true))
@@ -268,7 +268,7 @@ class UnreadableRecordsTest {
 
     private static boolean isRecord(byte[] bytes) {
         try {
-            var unused = Record.parseFrom(bytes);
+            var _ = Record.parseFrom(bytes);
             return true;
         } catch (InvalidProtocolBufferException e) {
             return false;

@@ -75,7 +75,7 @@ class WatchLeaderTest {
     @Test
     void watchEndsWhenTheNodeStops() {
         Iterator<Leader> watched = watch(node);
-        var unused = watched.next();
+        var _ = watched.next();
 
         node.server().close();
 

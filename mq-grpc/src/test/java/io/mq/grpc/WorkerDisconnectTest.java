@@ -44,7 +44,7 @@ class WorkerDisconnectTest {
     }
 
     private BidiStreamClient<ConsumeRequest, ConsumeResponse> work(String group, InetSocketAddress address) {
-        var unused = leader.queue()
+        var _ = leader.queue()
                 .alterConsumerGroup(AlterConsumerGroupRequest.newBuilder()
                         .setConsumerGroup(group)
                         .setSettings(GroupSettings.newBuilder()

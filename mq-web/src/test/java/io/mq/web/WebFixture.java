@@ -67,7 +67,7 @@ import org.glassfish.grizzly.servlet.FilterRegistration;
 import org.glassfish.grizzly.servlet.ServletRegistration;
 import org.glassfish.grizzly.servlet.WebappContext;
 import org.glassfish.grizzly.strategies.WorkerThreadIOStrategy;
-import org.glassfish.jersey.internal.inject.AbstractBinder;
+import org.glassfish.jersey.inject.hk2.AbstractBinder;
 import org.glassfish.jersey.process.internal.RequestScoped;
 import org.glassfish.jersey.server.ResourceConfig;
 import org.glassfish.jersey.servlet.ServletContainer;
@@ -172,6 +172,7 @@ public final class WebFixture implements AutoCloseable {
         metrics = node.metrics();
         AbstractBinder beans = new AbstractBinder() {
             @Override
+            @SuppressWarnings("unchecked") // Jersey returns raw bindings.
             protected void configure() {
                 bind(broker).to(Broker.class);
                 bind(configuration).to(Configuration.class);

@@ -63,7 +63,7 @@ record BatchBounds(int seconds, boolean isOnEveryRecord, boolean declaresNoTtl, 
     int encode() {
         int flags = (isOnEveryRecord ? 2 : 0) | (declaresNoTtl ? 1 : 0);
         if (priorityMax != Priority.DEFAULT) {
-            int narrow = Math.max(-NARROW_UNBOUNDED, Math.min(NARROW_UNBOUNDED, seconds));
+            int narrow = Math.clamp(seconds, -NARROW_UNBOUNDED, NARROW_UNBOUNDED);
             return PRIORITY_MARK << 29 | priorityMax << 25 | narrow << 9 >>> 7 | flags;
         }
         if (isAppendTime()) {

@@ -89,7 +89,7 @@ public final class KafkaDecompression {
     private static boolean isSingleSnappyStream(ByteBuffer in) {
         in.position(SnappyCodec.headerSize());
         while (in.hasRemaining() && !hasSnappyHeader(in)) {
-            var unused = take(in, in.getInt());
+            var _ = take(in, in.getInt());
         }
         return !in.hasRemaining();
     }
@@ -103,7 +103,7 @@ public final class KafkaDecompression {
         int checksumBytes = (flags & LZ4_BLOCK_CHECKSUMS) == 0 ? 0 : Integer.BYTES;
         int prefix = in.getInt();
         for (; (prefix & Integer.MAX_VALUE) != 0; prefix = in.getInt()) {
-            var unused = take(in, (prefix & Integer.MAX_VALUE) + checksumBytes);
+            var _ = take(in, (prefix & Integer.MAX_VALUE) + checksumBytes);
         }
         return prefix == 0
                 && ((flags & LZ4_CONTENT_CHECKSUM) == 0 || in.getInt() == LZ4_HASH.hash(records.duplicate(), 0))
@@ -159,7 +159,7 @@ public final class KafkaDecompression {
                         && (blockSizeCode & ~0x30) == 0x40,
                 "expected a frame of version 1 with independent blocks and no dictionary");
         int blockBytesMax = 1 << (8 + 2 * (blockSizeCode >> 4));
-        var unused = take(in, (flags & LZ4_CONTENT_SIZE) == 0 ? 0 : Long.BYTES);
+        var _ = take(in, (flags & LZ4_CONTENT_SIZE) == 0 ? 0 : Long.BYTES);
         int hash = LZ4_HASH.hash(in, Integer.BYTES, in.position() - Integer.BYTES, 0);
         require(in.get() == (byte) (hash >> 8), "the header's checksum is wrong");
         // The highest bit of a block's size marks it as uncompressed.

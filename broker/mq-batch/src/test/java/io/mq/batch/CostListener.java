@@ -81,7 +81,7 @@ public final class CostListener implements TestExecutionListener {
         void watchServers() {
             findServers();
             serversBefore = servers.size();
-            var unused = poller.scheduleWithFixedDelay(this::findServers, 2, 2, TimeUnit.SECONDS);
+            var _ = poller.scheduleWithFixedDelay(this::findServers, 2, 2, TimeUnit.SECONDS);
         }
 
         private void findServers() {

@@ -28,6 +28,7 @@ class RegionBuffersTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality") // Counts distinct buffers.
     void bufferGrowsExponentially() {
         int buffersMade = 0;
         byte[] last = null;

@@ -62,7 +62,7 @@ final class ClassArchiveTraining {
         String server = "127.0.0.1:" + http.getAddress().getPort();
         SSLContext.getDefault().createSSLEngine().getSupportedCipherSuites();
         // The dummy server delivers no message. A real one's headers make protobuf load its descriptor classes.
-        var unused = Message.newBuilder().putHeaders("name", "value").build();
+        var _ = Message.newBuilder().putHeaders("name", "value").build();
         for (String command : COMMANDS) {
             Shell shell = new Shell(
                     Channels.newChannel(InputStream.nullInputStream()),

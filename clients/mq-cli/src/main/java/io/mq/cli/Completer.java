@@ -40,7 +40,7 @@ final class Completer {
     Completer(Shell shell, List<String> words) {
         this.shell = shell;
         this.previousWords = words.subList(0, Math.max(0, words.size() - 1));
-        this.currentWord = words.isEmpty() ? "" : words.get(words.size() - 1);
+        this.currentWord = words.isEmpty() ? "" : words.getLast();
     }
 
     List<String> candidates() {

@@ -133,7 +133,7 @@ public final class Mq {
             ParseResult parsed =
                     CommandTree.of(new CliInvocation(shell), shell, words).parseArgs(words.toArray(String[]::new));
             List<CommandLine> path = parsed.asCommandLineList();
-            CommandSpec command = path.get(path.size() - 1).getCommandSpec();
+            CommandSpec command = path.getLast().getCommandSpec();
             UsageErrors.check(command);
             if (parsed.isVersionHelpRequested()) {
                 shell.out()

@@ -94,7 +94,7 @@ class BackupCommandTest extends WithRecordingNode {
                 .toList();
         Server grpc = startGrpc();
         try {
-            var unused = mq.run("backup save t file --skip-damaged --grpc 127.0.0.1:" + grpc.getPort());
+            var _ = mq.run("backup save t file --skip-damaged --grpc 127.0.0.1:" + grpc.getPort());
         } finally {
             grpc.shutdownNow();
         }

@@ -82,7 +82,7 @@ class SettingCoverageTest extends WithRecordingNode {
             }
         }
         mq.run(line.toString()).ok();
-        return matches("\"(\\w+)\":", requests.get(requests.size() - 1));
+        return matches("\"(\\w+)\":", requests.getLast());
     }
 
     /** Returns the fields of a Python class or a TypeScript interface, which ends at the first unindented line. */

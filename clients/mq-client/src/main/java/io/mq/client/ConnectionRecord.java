@@ -138,7 +138,7 @@ public final class ConnectionRecord implements AutoCloseable {
             return new Claim(this, claim, acquired.getName(), acquired.getConsumerIdPrefix());
         } catch (MqException e) {
             // The server may have stored the claim, which the caller has no way to release.
-            var unused = call.handle((response, failure) -> claim).thenCompose(this::startRelease);
+            var _ = call.handle((response, failure) -> claim).thenCompose(this::startRelease);
             throw e;
         }
     }

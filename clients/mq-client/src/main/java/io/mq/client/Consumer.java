@@ -266,7 +266,7 @@ public final class Consumer implements AutoCloseable {
                     .find(partition)
                     .map(known -> session.committer().commit(known, offset))
                     .orElseGet(() -> CompletableFuture.failedFuture(Errors.partitionLost(partition)))));
-            CompletableFuture<Void> unused = CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new))
+            CompletableFuture<Void> _ = CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new))
                     .whenComplete((done, failure) -> {
                         if (failure == null) {
                             outcome.complete(null);
@@ -373,7 +373,7 @@ public final class Consumer implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("the server did not return the new offset"));
         if (before.isPresent() && assignments.applySeek(before.get(), offset)) {
-            ClientLoop.Timer unused = connection.loop().after(connection.deadline(), () -> {
+            ClientLoop.Timer _ = connection.loop().after(connection.deadline(), () -> {
                 if (assignments.isSeekPending(name)) {
                     session.restart("the server did not resume at the seek offset");
                 }
@@ -413,7 +413,7 @@ public final class Consumer implements AutoCloseable {
             if (config.autoCommit().isPresent()) {
                 session.committer().commitProcessed();
             }
-            CompletableFuture<Void> unused = session.drainCommits().thenRun(() -> settled.complete(null));
+            CompletableFuture<Void> _ = session.drainCommits().thenRun(() -> settled.complete(null));
         });
         await(settled, closed);
         connection.loop().execute(() -> session.shutDown(closed));

@@ -150,7 +150,7 @@ public final class MqClient implements AutoCloseable {
         requireOpen();
         QueueWorker worker = QueueWorker.open(config, listener, connection.forConsumers(config.group()), tracing);
         workers.add(worker);
-        CompletableFuture<Void> unused = worker.ended().whenComplete((nothing, failure) -> workers.remove(worker));
+        CompletableFuture<Void> _ = worker.ended().whenComplete((nothing, failure) -> workers.remove(worker));
         return worker;
     }
 
@@ -200,7 +200,7 @@ public final class MqClient implements AutoCloseable {
         requireOpen();
         ConnectionRecord record = ConnectionRecord.open(connection, maxAttempts);
         records.add(record);
-        CompletableFuture<Void> unused = record.ended().whenComplete((nothing, failure) -> records.remove(record));
+        CompletableFuture<Void> _ = record.ended().whenComplete((nothing, failure) -> records.remove(record));
         return record;
     }
 

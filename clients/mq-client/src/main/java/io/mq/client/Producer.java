@@ -342,7 +342,7 @@ public final class Producer implements AutoCloseable {
             // orTimeout would start a JVM-wide thread, which would pin a WAR's class loader.
             CompletableFuture<?> completed = allCompleted();
             pipelines.cancelAfter(atMost, completed);
-            var unused = completed.whenComplete((done, timeout) -> shutDown(closed));
+            var _ = completed.whenComplete((done, timeout) -> shutDown(closed));
             return;
         }
         try {

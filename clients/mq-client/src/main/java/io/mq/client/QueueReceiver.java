@@ -60,8 +60,7 @@ public final class QueueReceiver implements AutoCloseable {
             throw e;
         }
         running.add(receiver);
-        CompletableFuture<Void> unused =
-                receiver.session.end().whenComplete((nothing, failure) -> running.remove(receiver));
+        CompletableFuture<Void> _ = receiver.session.end().whenComplete((nothing, failure) -> running.remove(receiver));
         return receiver;
     }
 
@@ -199,7 +198,7 @@ public final class QueueReceiver implements AutoCloseable {
             return Waiting.uninterruptibly(session.tryReopen(), connection.deadline(), "reopen");
         } catch (MqException e) {
             // The event loop may still reopen the receiver.
-            CompletableFuture<Void> unused = session.close();
+            var _ = session.close();
             throw e;
         }
     }

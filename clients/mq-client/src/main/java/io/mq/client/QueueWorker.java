@@ -83,7 +83,7 @@ public final class QueueWorker implements AutoCloseable {
             return;
         }
         CountDownLatch over = new CountDownLatch(1);
-        CompletableFuture<Void> unused = session.end().whenComplete((nothing, failure) -> over.countDown());
+        CompletableFuture<Void> _ = session.end().whenComplete((nothing, failure) -> over.countDown());
         try {
             // The result of the wait is ignored. The session shuts itself down after atMost, so the wait can time out
             // only if an application callback is blocking.

@@ -68,10 +68,16 @@ class ExamplesTest {
         assertThat(output).isEmpty();
     }
 
+    private void publishOneOrder() {
+        try (MqClient client = MqClient.forTarget(broker.address()).build();
+                Producer orders = client.producer("orders")) {
+            orders.send(Message.of("order 1")).join();
+        }
+    }
+
     @Test
     void consume() {
-        publish();
-        output.clear();
+        publishOneOrder();
         try (MqClient client = MqClient.forTarget(broker.address()).build();
                 Consumer consumer = client.consumer(
                         ConsumerConfig.group("billing", "orders").manualCommit().build())) {
@@ -86,8 +92,7 @@ class ExamplesTest {
 
     @Test
     void listen() {
-        publish();
-        output.clear();
+        publishOneOrder();
         try (MqClient client = MqClient.forTarget(broker.address()).build();
                 Consumer consumer = client.consumer(
                         ConsumerConfig.group("billing", "orders").build())) {

@@ -50,7 +50,7 @@ final class FakeGroups {
 
     FakeGroups(FakeBroker broker) {
         this.broker = broker;
-        var unused = heartbeats.scheduleAtFixedRate(this::heartbeat, 200, 200, TimeUnit.MILLISECONDS);
+        var _ = heartbeats.scheduleAtFixedRate(this::heartbeat, 200, 200, TimeUnit.MILLISECONDS);
     }
 
     FakeBroker broker() {

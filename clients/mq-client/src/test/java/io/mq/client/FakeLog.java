@@ -25,7 +25,7 @@ final class FakeLog {
     }
 
     long end() {
-        return batches.isEmpty() ? 0 : batches.get(batches.size() - 1).nextOffset();
+        return batches.isEmpty() ? 0 : batches.getLast().nextOffset();
     }
 
     /** Returns the offset at which this batch was already stored, if it is a duplicate. */
@@ -50,7 +50,7 @@ final class FakeLog {
             state.offsets.put(batch.baseSequence(), offset);
             state.order.add(batch.baseSequence());
             if (state.order.size() > REMEMBERED) {
-                state.offsets.remove(state.order.remove(0));
+                state.offsets.remove(state.order.removeFirst());
             }
         }
         return offset;

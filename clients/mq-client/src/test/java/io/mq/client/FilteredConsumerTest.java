@@ -45,7 +45,7 @@ class FilteredConsumerTest extends WithRealBroker {
 
     private void publishRound() {
         for (int i = 0; i < COUNT; i++) {
-            var unused = producer.send(Message.of("m").withHeader("wanted", Boolean.toString(isWanted(i))));
+            var _ = producer.send(Message.of("m").withHeader("wanted", Boolean.toString(isWanted(i))));
         }
         producer.flush();
     }
@@ -57,7 +57,7 @@ class FilteredConsumerTest extends WithRealBroker {
 
     private void awaitLastCommitted() {
         eventually(() -> assertThat(admin.offsets(TOPIC, READERS).join().get(0).committed())
-                .hasValue(read.get(read.size() - 1) + 1));
+                .hasValue(read.getLast() + 1));
     }
 
     @Test

@@ -129,7 +129,7 @@ class ProducerTest {
             send(producer, i, i + 1);
             awaitFrames(1);
             // The second of these shows that the delay for an overlap has passed.
-            var unused = overlapping.send(Message.of("other").toPartition(1));
+            var _ = overlapping.send(Message.of("other").toPartition(1));
             awaitFrames(i + 2);
         }
         broker.releaseResponses();
@@ -162,7 +162,7 @@ class ProducerTest {
         Producer producer = client.producer(config().batchBytesMax(1024).build());
         broker.holdResponses();
         for (int i = 0; i < 3000; i++) {
-            var unused = producer.send(Message.of("0123456789"));
+            var _ = producer.send(Message.of("0123456789"));
         }
         await().until(() -> bytes.get() > 3500);
         assertThat(bytes.get()).isLessThanOrEqualTo(5000);

@@ -24,7 +24,6 @@ class QueueAdminTest extends WithRealBroker {
                 .contains(2L));
     }
 
-    @SuppressWarnings("try") // The try block never refers to the worker.
     private void publishAndReject(String... payloads) {
         publish(payloads);
         try (QueueWorker worker = work(config(), message -> {

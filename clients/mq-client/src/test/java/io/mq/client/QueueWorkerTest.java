@@ -259,7 +259,6 @@ class QueueWorkerTest extends WithRealBroker {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @Tag("slow")
-    @SuppressWarnings("try") // The try block never refers to the worker.
     void dropsPrefetchedMessagesReassignedDuringDisconnect(boolean finishesMeanwhile) throws IOException {
         publish("k:1", "k:2", "c");
         AtomicReference<LeasedMessage> running = new AtomicReference<>();

@@ -61,7 +61,6 @@ class RecordFieldsTest extends WithRealBroker {
     }
 
     @Test
-    @SuppressWarnings("try") // The try block never refers to the worker.
     void deadLettersEditsAndRedrivesKeepThem() {
         producer.send(message()).join();
         try (QueueWorker worker = work(config(), message -> {

@@ -24,7 +24,7 @@ public final class Relay implements AutoCloseable {
 
     public Relay(int serverPort) throws IOException {
         this.serverPort = serverPort;
-        Future<?> unused = threads.submit(() -> {
+        Future<?> _ = threads.submit(() -> {
             while (true) {
                 pass(serverSocket.accept());
             }
@@ -49,7 +49,7 @@ public final class Relay implements AutoCloseable {
     }
 
     private void copy(Socket from, Socket to, BooleanSupplier isLost) {
-        Future<?> unused = threads.submit(() -> {
+        Future<?> _ = threads.submit(() -> {
             try (to) {
                 to.setTcpNoDelay(true);
                 byte[] bytes = new byte[1 << 16];

@@ -39,7 +39,6 @@ class ScheduleAdminTest extends WithRealBroker {
     }
 
     @Test
-    @SuppressWarnings("try") // The try block never refers to the worker.
     void aHandlerReadsTheDueTime() {
         ScheduleTiming timing = ScheduleTiming.every(Duration.ofSeconds(1));
         ScheduleInfo declared =

@@ -31,7 +31,7 @@ final class SendLoop {
                 for (int i = 0; i < count; i++) {
                     Message one = isFresh ? Message.of(payload) : message;
                     if (how.equals("future")) {
-                        var unused = producer.send(one);
+                        var _ = producer.send(one);
                     } else {
                         producer.send(one, callback);
                     }

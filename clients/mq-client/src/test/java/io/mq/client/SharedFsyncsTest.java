@@ -61,7 +61,7 @@ class SharedFsyncsTest {
     void acksForAStalledShardDoNotFillTheStream() {
         prefetch(12_000);
         for (int i = 0; i < 5; i++) {
-            var unused = receiver.ackAsync(poll(1000));
+            var _ = receiver.ackAsync(poll(1000));
         }
         commit(poll(1));
         assertThat(queue.arrivals).containsExactly("SETTLE", "SETTLE", "SETTLE", "TRANSACT");
@@ -76,7 +76,7 @@ class SharedFsyncsTest {
         queue.hasKeys = true;
         prefetch(1000);
         for (int i = 0; i < 3; i++) {
-            var unused = receiver.ackAsync(poll(100));
+            var _ = receiver.ackAsync(poll(100));
         }
         commit(poll(1));
         assertThat(queue.arrivals).containsExactly("SETTLE", "TRANSACT");
@@ -90,7 +90,7 @@ class SharedFsyncsTest {
     void lazyAckLeavesWithTheNextCommit() {
         prefetch(100);
         commit(poll(1));
-        var unused = receiver.ackInBackground(next(receiver), true);
+        var _ = receiver.ackInBackground(next(receiver), true);
         commit(poll(1));
         assertThat(queue.arrivals).containsExactly("TRANSACT", "SETTLE", "TRANSACT");
     }
@@ -99,7 +99,7 @@ class SharedFsyncsTest {
     void lazyAckLeavesWithTheNextPublish() {
         Producer producer = client.producer("t");
         prefetch(100);
-        var unused = receiver.ackInBackground(next(receiver), true);
+        var _ = receiver.ackInBackground(next(receiver), true);
         producer.send(Message.of("reply"), (published, failure) -> {});
         eventually(() -> assertThat(queue.arrivals).containsExactly("SETTLE", "FRAME"));
         producer.close(Duration.ZERO);
@@ -108,7 +108,7 @@ class SharedFsyncsTest {
     @Test
     void acksPrecedeTheCreditWhoseLeasesShareTheirFsync() {
         prefetch(4);
-        var unused = receiver.ackInBackground(next(receiver), true);
+        var _ = receiver.ackInBackground(next(receiver), true);
         next(receiver);
         eventually(() -> assertThat(queue.arrivals).containsExactly("SETTLE", "CREDIT"));
     }
@@ -119,7 +119,7 @@ class SharedFsyncsTest {
         commit(poll(4));
         List<LeasedMessage> polled = poll(3);
         // This request shows that the event loop has had its chance to send the credit.
-        var unused = receiver.ackAsync(poll(1));
+        var _ = receiver.ackAsync(poll(1));
         queue.nextRequest();
         assertThat(queue.arrivals).containsExactly("TRANSACT", "SETTLE");
         commit(polled);

@@ -79,7 +79,7 @@ public final class AuditFile implements Audit, Closeable {
 
     static AuditFile open(Disk disk, Path directory, long bytesMax) throws IOException {
         AuditFile audit = new AuditFile(new AuditDirectory(disk, directory, bytesMax));
-        var unused = audit.writer.scheduleWithFixedDelay(audit::write, 0, RETRY_SECONDS, TimeUnit.SECONDS);
+        var _ = audit.writer.scheduleWithFixedDelay(audit::write, 0, RETRY_SECONDS, TimeUnit.SECONDS);
         return audit;
     }
 

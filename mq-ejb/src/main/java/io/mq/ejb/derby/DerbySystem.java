@@ -76,10 +76,8 @@ final class DerbySystem {
     private static Properties modules(Properties settings) {
         @SuppressWarnings("serial")
         Properties modules = new Properties() {
-            /**
-             * Serves as a boot hook. Derby calls this after creating its monitor, which answers property lookups, and
-             * before reading the log settings.
-             */
+            // Serves as a boot hook. Derby calls this after creating its monitor, which answers property lookups, and
+            // before reading the log settings.
             @Override
             public Enumeration<?> propertyNames() {
                 if (!Proxy.isProxyClass(Monitor.getMonitor().getClass())) {

@@ -92,7 +92,7 @@ final class ProviderKeys implements Closeable {
             String setting, URI uri, ResourceRetriever retriever, Duration timeout, Duration reloadInterval) {
         try {
             ProviderKeys started = new ProviderKeys(setting, uri, retriever, timeout, reloadInterval);
-            var unused = started.thread.scheduleWithFixedDelay(
+            var _ = started.thread.scheduleWithFixedDelay(
                     started::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             return started;
         } catch (MalformedURLException e) {
@@ -136,7 +136,7 @@ final class ProviderKeys implements Closeable {
         } catch (RateLimitReachedException e) {
             // Retry later instead of failing the waiting calls. Otherwise invalid tokens could exhaust the rate limit
             // on reloads, and a valid token signed with a new key would be rejected.
-            var unused = thread.schedule(this::reloadNow, reloadInterval.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = thread.schedule(this::reloadNow, reloadInterval.toMillis(), TimeUnit.MILLISECONDS);
         } catch (KeySourceException | RuntimeException e) {
             BrokerException refusal =
                     busy("the token's key is unknown, and the identity provider's keys cannot be loaded");

@@ -124,7 +124,7 @@ final class FirstAdministrator {
                 .user(user.name())
                 .filter(present -> present.origin().equals(user.origin()))
                 .isPresent();
-        var unused = (isDone ? CompletableFuture.completedFuture(false) : regainAccess())
+        var _ = (isDone ? CompletableFuture.completedFuture(false) : regainAccess())
                 .thenRun(() -> stored.complete(null))
                 .thenRun(this::delete)
                 .exceptionally(failure -> tryAgain(failure, this::create));
@@ -135,7 +135,7 @@ final class FirstAdministrator {
      * data would see no users, and could recreate a deleted administrator.
      */
     private void createIfNoUsers() {
-        var unused = broker.caughtUp()
+        var _ = broker.caughtUp()
                 .thenCompose(done -> broker.accessEntries().policy().users().isEmpty()
                                 && !broker.accessEntries().policy().isDeleted(user.name())
                         ? broker.accessEntries().put(user.toEntry(), Expected.NOTHING)

@@ -33,6 +33,7 @@ final class ThreadLocals {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // A class loader is an identity.
     private static void remove(Reference<?>[] entries, ClassLoader loader) throws ReflectiveOperationException {
         Field value = field(entries.getClass().getComponentType(), "value");
         for (Reference<?> entry : entries) {

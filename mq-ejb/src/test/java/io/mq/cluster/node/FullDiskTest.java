@@ -102,6 +102,7 @@ class FullDiskTest {
         return follower;
     }
 
+    @SuppressWarnings("ReferenceEquality") // ALONE is a sentinel.
     private static boolean servesAsFollower(Broker broker) {
         return broker.leaderships().stream().noneMatch(Leadership::isLeading)
                 && broker.router().route(Operation.MESSAGES) == Leadership.ALONE;

@@ -213,7 +213,7 @@ class ShardsTest {
             await().atMost(SOON)
                     .ignoreExceptionsMatching(laggingRead(Reason.DISK_FULL))
                     .until(() -> {
-                        var unused = prepared.decide("y", true, false, owner -> {});
+                        var _ = prepared.decide("y", true, false, owner -> {});
                         return IntStream.range(0, PARTITIONS)
                                 .allMatch(partition ->
                                         payloads("n3", "promised", partition).equals(List.of("xa")));

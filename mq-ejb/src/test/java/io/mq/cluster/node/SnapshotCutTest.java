@@ -148,7 +148,7 @@ class SnapshotCutTest {
     /** Slows one replica down, so that its cut command is committed well after the others. */
     private static void delay(Journal journal, AtomicBoolean isRunning) {
         if (isRunning.get()) {
-            var unused = journal.view(position -> new CompletableFuture<>()
+            var _ = journal.view(position -> new CompletableFuture<>()
                             .completeOnTimeout(position, 150, TimeUnit.MILLISECONDS)
                             .join())
                     .thenRun(() -> delay(journal, isRunning));

@@ -123,7 +123,7 @@ class AuditFileTest {
             List<Event> read = audit.last(events.size()).join();
 
             assertThat(read.subList(0, read.size() - 1)).isEqualTo(events.subList(0, events.size() - 3));
-            assertThat(read.get(read.size() - 1).detail()).startsWith("3 events are missing");
+            assertThat(read.getLast().detail()).startsWith("3 events are missing");
             assertThat(audit.problems()).isEmpty();
             assertThat(root.toFile().list()).containsExactly("audit.0.jsonl");
         }

@@ -134,6 +134,7 @@ class JwtUsersTest {
         return claims;
     }
 
+    @SuppressWarnings("ReferenceEquality") // The keys are constants.
     private static String token(PublicJsonWebKey key, Consumer<JwtClaims> change) throws Exception {
         String algorithm = key == ec
                 ? AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256
@@ -263,7 +264,7 @@ class JwtUsersTest {
         try (MockProvider provider = new MockProvider(file)) {
             use(provider.uri(), "roles");
             String token = token(ec, claims -> {});
-            var unused = provider.stall();
+            var _ = provider.stall();
             assertThat(refusalOf(token).reason()).isEqualTo(Reason.BROKER_BUSY);
             assertThat(users.problems()).singleElement().asString().contains("no complete response");
 

@@ -84,7 +84,7 @@ final class MockProvider implements AutoCloseable {
         exchange.sendResponseHeaders(given == null ? 200 : given.status(), body.length);
         exchange.getResponseBody().write(body, 0, 1);
         exchange.getResponseBody().flush();
-        var unused = resume.thenRun(() -> {
+        var _ = resume.thenRun(() -> {
             try (exchange) {
                 exchange.getResponseBody().write(body, 1, body.length - 1);
             } catch (IOException e) {

@@ -99,7 +99,7 @@ public final class AuthInterceptor implements ServerInterceptor {
         }
         Context context = Context.current();
         PendingCall<Q> pending = new PendingCall<>();
-        var unused = authenticated.whenCompleteAsync(
+        var _ = authenticated.whenCompleteAsync(
                 (session, failure) -> context.run(() -> beginLate(call, pending, begin)), loops.current());
         return pending;
     }

@@ -59,7 +59,7 @@ public final class ConnectionLoginThrottle extends ChannelOutboundHandlerAdapter
             Future<?> timer = socket.eventLoop()
                     .schedule(
                             () -> {
-                                var unused = first.close();
+                                var _ = first.close();
                             },
                             CLOSE_DELAY.toNanos(),
                             TimeUnit.NANOSECONDS);

@@ -44,6 +44,6 @@ final class DelayedRejections {
             capacity.release();
             endCall.run();
         };
-        var unused = loop.schedule(end, Math.min(wait.get().toNanos(), DELAY_MAX.toNanos()), TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(end, Math.min(wait.get().toNanos(), DELAY_MAX.toNanos()), TimeUnit.NANOSECONDS);
     }
 }

@@ -240,8 +240,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
         } catch (BrokerException e) {
             committed = CompletableFuture.failedFuture(e);
         }
-        var unused =
-                committed.whenCompleteAsync((response, failure) -> sendCommitResult(commit, response, failure), loop);
+        var _ = committed.whenCompleteAsync((response, failure) -> sendCommitResult(commit, response, failure), loop);
     }
 
     private synchronized void sendCommitResult(ConsumeCommit commit, Committed committed, Throwable failure) {
@@ -411,7 +410,7 @@ public final class ConsumeStream implements ConsumeCall.Mode {
     public synchronized void onCompleted() {
         if (!hasEnded) {
             ended();
-            var unused = Subscription.afterEarlierCalls(subscriptions.values()).thenRunAsync(this::complete, loop);
+            var _ = Subscription.afterEarlierCalls(subscriptions.values()).thenRunAsync(this::complete, loop);
         }
     }
 

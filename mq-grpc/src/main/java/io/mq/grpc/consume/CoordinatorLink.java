@@ -132,6 +132,7 @@ final class CoordinatorLink {
     }
 
     /** Reconnects if the coordinator has moved. May be called from any thread. */
+    @SuppressWarnings("ReferenceEquality") // A leadership is an identity.
     void leadershipChanged(Leadership changed) {
         if (changed == leadership) {
             loop.execute(this::reconnectIfMoved);
@@ -160,7 +161,7 @@ final class CoordinatorLink {
                     "the group coordinator of this consumer is unreachable (%s); retry the call".formatted(why)));
             return;
         }
-        var unused = loop.schedule(this::join, retryMillis, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(this::join, retryMillis, TimeUnit.MILLISECONDS);
         retryMillis = Math.min(2 * retryMillis, RETRY_MILLIS_MAX);
     }
 

@@ -129,7 +129,7 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
         // A start position such as "latest" depends on the current end offsets, so first let this node's replicas catch
         // up with their leaders. If that times out, for example because a shard has no leader, join with the end
         // offsets that this node has.
-        var unused = catchUp.get()
+        var _ = catchUp.get()
                 .copy()
                 .orTimeout(CATCH_UP_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .whenCompleteAsync((done, failure) -> orFail(() -> join(requests)), loop);
@@ -231,7 +231,7 @@ public final class JoinStream implements StreamObserver<ConsumeRequest>, Assigne
     public void onCompleted() {
         finish(() -> {
             // The member must have left before the call ends, because its client may delete the group next.
-            var unused = Subscription.afterEarlierCalls(subscriptions).thenRunAsync(this::complete, loop);
+            var _ = Subscription.afterEarlierCalls(subscriptions).thenRunAsync(this::complete, loop);
         });
     }
 

@@ -108,7 +108,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
         // Start the Join call in a new task, outside the client call's gRPC context. Otherwise the end of the client's
         // call would cancel the Join call before the final progress report.
         loop.execute(coordinator::open);
-        var unused = fetchSessions.ended().thenRunAsync(() -> afterCommits(this::leave), loop);
+        var _ = fetchSessions.ended().thenRunAsync(() -> afterCommits(this::leave), loop);
     }
 
     @Override
@@ -121,7 +121,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     /** Runs the task on the event loop after all commits so far have finished. May be called from any thread. */
     private void afterCommits(Runnable task) {
         loop.execute(() -> {
-            var unused = commits.whenCompleteAsync((done, failure) -> task.run(), loop);
+            var _ = commits.whenCompleteAsync((done, failure) -> task.run(), loop);
         });
     }
 
@@ -233,7 +233,7 @@ final class ProxyMember implements MessageSource, CoordinatorLink.Member {
     private void sent(Held partition, long nextOffset) {
         partition.position = nextOffset;
         if (hasGroup && !isProgressDue.getAndSet(true)) {
-            var unused = loop.schedule(this::reportAllProgress, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(this::reportAllProgress, PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -172,7 +172,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         ConsumeMessages.require(init.getPrefetch() == 0, "drain", "applies only to credit; set prefetch to 0");
         requireNoDrain("drain");
         isDrainPending = true;
-        var unused = earlierRequests.thenRunAsync(
+        var _ = earlierRequests.thenRunAsync(
                 () -> drain(() -> {
                     isDrainPending = false;
                     credit.clear();
@@ -232,7 +232,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
     private void replace(PreviousStream previous, Membership member) {
         init = init.toBuilder().clearPreviousStream().build();
         try {
-            var unused = member.replace(previous.getStreamId(), previous.getHeldTokensList())
+            var _ = member.replace(previous.getStreamId(), previous.getHeldTokensList())
                     .whenCompleteAsync(
                             (done, failure) -> {
                                 mayDeliver.complete(null);
@@ -310,7 +310,7 @@ public final class QueueStream extends WorkerCall<RawResponse> implements Consum
         }
         isEnding = true;
         resume();
-        var unused = earlierRequests
+        var _ = earlierRequests
                 .copy()
                 .orTimeout(LAST_SETTLEMENTS_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .whenCompleteAsync((done, failure) -> fail(reason), loop);

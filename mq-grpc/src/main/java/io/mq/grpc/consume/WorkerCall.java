@@ -102,7 +102,7 @@ abstract class WorkerCall<A> implements Worker {
 
     final void join(WorkRequest request, OptionalInt prefetch) {
         topic = request.topic();
-        var unused = session.queues()
+        var _ = session.queues()
                 .join(request, prefetch, this)
                 .whenCompleteAsync(
                         (newMembership, failure) -> {
@@ -218,7 +218,7 @@ abstract class WorkerCall<A> implements Worker {
             leasedBatch.release();
             return;
         }
-        var unused = leasedBatch
+        var _ = leasedBatch
                 .open(messages -> new Prepared(messages.size(), prepareSend(messages, leasedBatch)))
                 .whenCompleteAsync(
                         (prepared, failure) -> {
@@ -269,7 +269,7 @@ abstract class WorkerCall<A> implements Worker {
         if (membership == null) {
             call.onCompleted();
         } else {
-            var unused = membership.nextStep().thenRunAsync(call::onCompleted, loop);
+            var _ = membership.nextStep().thenRunAsync(call::onCompleted, loop);
         }
     }
 

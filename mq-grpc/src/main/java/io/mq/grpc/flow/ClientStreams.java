@@ -85,7 +85,7 @@ final class ClientStreams {
         if (!isProbing && now - probedNanos >= PROBE_NANOS) {
             probedNanos = now;
             isProbing = true;
-            var unused = http2.encoder().writePing(context, false, PROBE_PAYLOAD, context.newPromise());
+            var _ = http2.encoder().writePing(context, false, PROBE_PAYLOAD, context.newPromise());
             context.flush();
         }
     }
@@ -131,7 +131,7 @@ final class ClientStreams {
                     resetNow();
                 }
             };
-            var unused = connection.eventLoop().schedule(check, delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = connection.eventLoop().schedule(check, delay.toNanos(), TimeUnit.NANOSECONDS);
         }
 
         /** Discards the unsent data of a call that gRPC has cancelled, for example at its deadline. */
@@ -145,7 +145,7 @@ final class ClientStreams {
             if (http2.connection().stream(id) == null) {
                 return;
             }
-            var unused = http2.resetStream(context, id, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
+            var _ = http2.resetStream(context, id, Http2Error.ENHANCE_YOUR_CALM.code(), context.newPromise());
             // gRPC has not noticed the reset above, and a stream error is the only way to notify it. The error also
             // flushes the connection, and does not cause a second RST_STREAM. The code must be CANCEL, because gRPC
             // counts any other code against the client's limit on resets.

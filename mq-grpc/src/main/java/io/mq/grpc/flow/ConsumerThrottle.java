@@ -32,7 +32,7 @@ public final class ConsumerThrottle {
         session.consumed(topic, messages, bytes);
         long pause = session.consumePauseNanos();
         if (pause > 0 && isPausing.compareAndSet(false, true)) {
-            var unused = timer.schedule(this::endPause, pause, TimeUnit.NANOSECONDS);
+            var _ = timer.schedule(this::endPause, pause, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -108,7 +108,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory implements S
     /** Ends calls, largest first, until memory use is within the budget. */
     private void evictUntilWithinBudget() {
         while (memory.used() > memory.limit()) {
-            Optional<Tracer> largest = large.stream().max(Comparator.comparing(tracer -> tracer.pending));
+            Optional<Tracer> largest = large.stream().max(Comparator.comparingLong(tracer -> tracer.pending));
             if (largest.isEmpty()) {
                 return;
             }

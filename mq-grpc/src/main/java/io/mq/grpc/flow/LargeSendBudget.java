@@ -80,7 +80,7 @@ public final class LargeSendBudget {
     }
 
     public void startOn(ScheduledExecutorService scheduler) {
-        var unused = scheduler.scheduleWithFixedDelay(
+        var _ = scheduler.scheduleWithFixedDelay(
                 this::endStuck, CHECK_INTERVAL.toNanos(), CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 

@@ -74,8 +74,7 @@ final class AddressedCall extends ServerCall.Listener<InputStream> {
         // This node does not know the topic or group, but the client may just have created it through another node.
         // Catch up with the leaders before routing.
         Context context = Context.current();
-        var unused =
-                broker.caughtUp().whenCompleteAsync((done, failure) -> context.run(() -> start(address, first)), loop);
+        var _ = broker.caughtUp().whenCompleteAsync((done, failure) -> context.run(() -> start(address, first)), loop);
     }
 
     private void start(RequestAddress address, InputStream first) {

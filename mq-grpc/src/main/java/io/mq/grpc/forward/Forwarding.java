@@ -110,6 +110,7 @@ public final class Forwarding extends ServerTransportFilter implements Closeable
         broker.leaderships().forEach(leadership -> leadership.onChange(() -> changed(leadership)));
     }
 
+    @SuppressWarnings("ReferenceEquality") // A leadership is an identity.
     private void changed(Leadership leadership) {
         connections.stream()
                 .filter(connection -> connection.leadership() == leadership)

@@ -235,7 +235,7 @@ final class LeaderConnection {
     }
 
     void afterGracePeriod(Runnable task) {
-        var unused = loop.schedule(task, GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(task, GRACE_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private List<ForwardedCall> callsTo(Link to) {
@@ -252,7 +252,7 @@ final class LeaderConnection {
 
     private void setTimer(long nanos) {
         isTimerSet = true;
-        var unused = loop.schedule(this::expireWaitingCalls, nanos, TimeUnit.NANOSECONDS);
+        var _ = loop.schedule(this::expireWaitingCalls, nanos, TimeUnit.NANOSECONDS);
     }
 
     private void expireWaitingCalls() {

@@ -35,6 +35,6 @@ public final class InFlightFrameLimit {
 
     /** Returns the current per-stream limit on unacknowledged frames. */
     int perStream() {
-        return Math.max(MIN, Math.min(MAX, TOTAL / Math.max(1, busy.get())));
+        return Math.clamp(TOTAL / Math.max(1, busy.get()), MIN, MAX);
     }
 }

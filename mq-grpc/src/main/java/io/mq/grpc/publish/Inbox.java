@@ -35,7 +35,7 @@ public final class Inbox<T> {
      *     journal's
      */
     <R> void addWhenDone(CompletionStage<R> future, BiFunction<R, Throwable, T> item) {
-        var unused = future.whenComplete((result, failure) -> add(item.apply(result, failure)));
+        var _ = future.whenComplete((result, failure) -> add(item.apply(result, failure)));
     }
 
     void add(T item) {

@@ -179,7 +179,7 @@ public final class LargePublishes {
             requests.charge(chargedBytes);
             Executor loop = loops.current();
             Runnable publishing = Context.current().wrap(() -> publish(handler));
-            var unused = reservation.granted(loop).thenRunAsync(publishing, loop);
+            var _ = reservation.granted(loop).thenRunAsync(publishing, loop);
         }
 
         private void publish(Listener<Object> handler) {

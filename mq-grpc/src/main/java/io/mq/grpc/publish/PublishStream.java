@@ -168,7 +168,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
         isInitialised = true;
         hasProducer = init.getProducerId() != 0;
         isGathering = init.getGatherResults();
-        var unused = session.publisher()
+        var _ = session.publisher()
                 .startProducer(PublishStreamMessages.opening(init))
                 .whenCompleteAsync((start, failure) -> started(init.getTopic(), start, failure), loop);
     }
@@ -295,7 +295,7 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
             long pause = session.publishPauseNanos();
             isPausing = pause > 0;
             if (isPausing) {
-                var unused = timer.schedule(() -> loop.execute(this::endPause), pause, TimeUnit.NANOSECONDS);
+                var _ = timer.schedule(() -> loop.execute(this::endPause), pause, TimeUnit.NANOSECONDS);
             }
         }
         return isPausing;

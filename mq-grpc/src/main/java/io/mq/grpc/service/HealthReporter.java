@@ -31,7 +31,7 @@ public final class HealthReporter {
     }
 
     public void startOn(ScheduledExecutorService scheduler) {
-        var unused = scheduler.scheduleWithFixedDelay(
+        var _ = scheduler.scheduleWithFixedDelay(
                 this::refresh, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 

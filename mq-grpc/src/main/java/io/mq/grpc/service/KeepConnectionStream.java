@@ -87,7 +87,7 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
 
     @Override
     public void onHalfClose() {
-        var unused = answered.thenRunAsync(() -> call.close(Status.OK, new Metadata()), loop);
+        var _ = answered.thenRunAsync(() -> call.close(Status.OK, new Metadata()), loop);
     }
 
     @Override
@@ -99,7 +99,7 @@ final class KeepConnectionStream extends ServerCall.Listener<KeepConnectionReque
     public void onComplete() {
         hasEnded = true;
         if (opened != null) {
-            var unused = opened.thenAcceptAsync(epoch -> connections.streamEnded(id, epoch), loop);
+            var _ = opened.thenAcceptAsync(epoch -> connections.streamEnded(id, epoch), loop);
         }
     }
 }

@@ -46,7 +46,7 @@ public final class LeaderWatches {
         this.loops = loops;
         shards.forEach(shard -> shard.onChange(this::notifyWatchers));
         if (isClustered()) {
-            var unused = timer.scheduleWithFixedDelay(
+            var _ = timer.scheduleWithFixedDelay(
                     this::notifyWatchers,
                     HEARTBEAT_INTERVAL.toNanos(),
                     HEARTBEAT_INTERVAL.toNanos(),
@@ -54,6 +54,7 @@ public final class LeaderWatches {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // ALONE is a sentinel.
     private boolean isClustered() {
         return shards.get(0) != Leadership.ALONE;
     }

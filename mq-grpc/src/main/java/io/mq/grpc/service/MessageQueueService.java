@@ -108,11 +108,11 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
         Executor loop = loops.current();
         CompletableFuture<Subscription> opened = new CompletableFuture<>();
         Session session = auth.currentSession().longLived(reason -> {
-            var unused = opened.thenAcceptAsync(subscription -> subscription.endLater(reason), loop);
+            var _ = opened.thenAcceptAsync(subscription -> subscription.endLater(reason), loop);
         });
         LargeMessageTracker large = new LargeMessageTracker();
         ConsumerThrottle throttle = new ConsumerThrottle(session, timer, () -> {
-            var unused = opened.thenAcceptAsync(Subscription::resume, loop);
+            var _ = opened.thenAcceptAsync(Subscription::resume, loop);
         });
         try {
             ConsumeInit init = ConsumeMessages.withConsumerId(SubscribeMessages.asInit(request), session);
@@ -171,7 +171,7 @@ public final class MessageQueueService extends MessageQueueServiceImplBase {
                 // Release the leases only if the client cancelled before the response was complete. After that point,
                 // the client may have received the messages and be processing them.
                 if (!response.isDone() && !leased.cancel(false)) {
-                    var unused = leased.thenAcceptAsync(LeasedBatch::release, loop);
+                    var _ = leased.thenAcceptAsync(LeasedBatch::release, loop);
                 }
             });
             return response.thenCombineAsync(

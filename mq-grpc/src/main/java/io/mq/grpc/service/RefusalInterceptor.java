@@ -55,7 +55,7 @@ public record RefusalInterceptor(RefusalCheck refusals, EventLoops loops) implem
             }
             if (status.getCause() instanceof BrokerException refusal && refusals.isInDoubt(refusal)) {
                 isClosing = true;
-                var unused = refusals.confirm(refusal)
+                var _ = refusals.confirm(refusal)
                         .thenAcceptAsync(error -> StatusMapping.close(delegate(), error), loop);
             } else {
                 super.close(status, trailers);

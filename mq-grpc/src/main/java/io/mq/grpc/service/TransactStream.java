@@ -72,7 +72,7 @@ final class TransactStream extends ServerCall.Listener<TransactStreamRequest> im
         }
         state = State.RUNNING;
         try {
-            var unused = handler.apply(request).whenCompleteAsync(this::respond, loop);
+            var _ = handler.apply(request).whenCompleteAsync(this::respond, loop);
         } catch (RuntimeException e) {
             respond(null, e);
         }

@@ -93,7 +93,7 @@ public record EventLoops(
         var workersStopped = workers.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         if (!acceptorStopped.awaitUninterruptibly(STOP_TIMEOUT.toMillis())
                 || !workersStopped.awaitUninterruptibly(STOP_TIMEOUT.toMillis())) {
-            var unused = Deadlines.logMissed("stopping gRPC's event loops", STOP_TIMEOUT);
+            var _ = Deadlines.logMissed("stopping gRPC's event loops", STOP_TIMEOUT);
         }
     }
 }

@@ -34,7 +34,7 @@ public final class LingerLimit extends Http2ConnectionAdapter {
     @Override
     public void onStreamClosed(Http2Stream stream) {
         if (isLingering()) {
-            var unused = socket.eventLoop().schedule(this::closeIfLingering, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = socket.eventLoop().schedule(this::closeIfLingering, LINGER_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -116,7 +116,7 @@ public final class TlsDetection implements ProtocolNegotiator {
             timeout = context.executor()
                     .schedule(
                             () -> {
-                                var unused = context.close();
+                                var _ = context.close();
                             },
                             FIRST_BYTE_TIMEOUT_SECONDS,
                             TimeUnit.SECONDS);

@@ -177,7 +177,7 @@ final class Fetch implements FetchOutput {
     /** The records are never null, which librdkafka cannot parse. */
     private static PartitionData add(FetchResponseData response, PartitionKey key) {
         List<FetchableTopicResponse> all = response.responses();
-        FetchableTopicResponse topic = all.isEmpty() ? null : all.get(all.size() - 1);
+        FetchableTopicResponse topic = all.isEmpty() ? null : all.getLast();
         if (topic == null
                 || !topic.topic().equals(key.topic())
                 || !topic.topicId().equals(key.topicId())) {

@@ -116,7 +116,7 @@ final class FetchSession implements AutoCloseable {
 
     private Plan planIncremental(FetchRequestData request) {
         epoch = request.sessionEpoch();
-        var unused = update(request);
+        var _ = update(request);
         for (var topic : request.forgottenTopicsData()) {
             topic.partitions()
                     .forEach(number -> partitions.remove(new PartitionKey(topic.topic(), topic.topicId(), number)));

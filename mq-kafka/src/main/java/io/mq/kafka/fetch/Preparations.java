@@ -48,7 +48,7 @@ final class Preparations {
             }
             PreparedFetch prepared = new PreparedFetch(memory, lifetime);
             all.add(prepared);
-            var unused = prepared.outcome().thenAccept(outcome -> {
+            var _ = prepared.outcome().thenAccept(outcome -> {
                 all.remove(prepared);
                 skips.set(outcome.usedBytes() > outcome.discardedBytes() ? 0 : SKIPS);
                 traffic.preparationEnded(outcome.usedBytes(), outcome.discardedBytes());

@@ -51,7 +51,7 @@ final class Coordinator implements AutoCloseable {
         // Kafka's metrics add a shutdown hook when their class loads. It would keep an undeployed mq in memory.
         if (Deployment.contains(Exit.class)) {
             Exit.setShutdownHookAdder((name, hook) -> {});
-            var unused = KafkaYammerMetrics.defaultRegistry();
+            var _ = KafkaYammerMetrics.defaultRegistry();
             Exit.resetShutdownHookAdder();
         }
     }
@@ -163,7 +163,7 @@ final class Coordinator implements AutoCloseable {
     <T> CompletableFuture<T> commit(String group, Supplier<CompletableFuture<T>> commit) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> all = commits.merge(group, done, CompletableFuture::allOf);
-        var unused = all.thenRun(() -> commits.remove(group, all));
+        var _ = all.thenRun(() -> commits.remove(group, all));
         return CompletableFuture.completedFuture(commit)
                 .thenCompose(Supplier::get)
                 .whenComplete((result, failure) -> done.complete(null));

@@ -70,7 +70,7 @@ final class Coordinators implements AutoCloseable {
         this.shards = broker.leaderships().size();
         this.configuration = configuration;
         groups.members().onGroupDeleted(this::dropIfEmpty);
-        var unused = maintenance.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = maintenance.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private GroupCoordinatorConfig config() {
@@ -129,7 +129,7 @@ final class Coordinators implements AutoCloseable {
     private void dropIfEmpty(String group) {
         CompletableFuture<Coordinator> started = byShard.get(groups.shardOf(group));
         if (started != null) {
-            var unused = started.thenComposeAsync(
+            var _ = started.thenComposeAsync(
                     coordinator -> coordinator.serve(it -> it.service()
                             .deleteGroups(
                                     MemberAdoption.context(ApiKeys.DELETE_GROUPS),
@@ -175,7 +175,7 @@ final class Coordinators implements AutoCloseable {
      */
     private void fencePredecessors(Coordinator coordinator) {
         if (isCurrent(coordinator)) {
-            var unused = groups.fence(coordinator.epoch()).exceptionally(failure -> {
+            var _ = groups.fence(coordinator.epoch()).exceptionally(failure -> {
                 var unusedRetry = maintenance.schedule(
                         () -> fencePredecessors(coordinator), TICK.toMillis(), TimeUnit.MILLISECONDS);
                 return null;
@@ -213,8 +213,7 @@ final class Coordinators implements AutoCloseable {
                         .thenCompose(coordinator ->
                                 coordinator.serve(it -> new MemberAdoption(broker, it).findGone(group, ids)))
                 : CompletableFuture.completedFuture(Set.copyOf(ids));
-        var unused =
-                found.thenAccept(gone -> gone.forEach(id -> groups.members().leave(group, id, "")));
+        var _ = found.thenAccept(gone -> gone.forEach(id -> groups.members().leave(group, id, "")));
     }
 
     private void maintain(int shard) {
@@ -228,14 +227,14 @@ final class Coordinators implements AutoCloseable {
                     coordinator.failure().map(Throwable::getMessage).orElse("another node has taken over"));
             stop(shard);
         } else if (started != null && started.isCompletedExceptionally()) {
-            var unused = started.whenComplete((none, failure) -> LOG.log(
+            var _ = started.whenComplete((none, failure) -> LOG.log(
                     Level.DEBUG,
                     "The Kafka groups of shard {0} have no coordinator: {1}",
                     shard,
                     Failures.cause(failure)));
             stop(shard);
         } else if (groups.leads(shard) && groups.hasRecords(shard)) {
-            var unused = ofShard(shard);
+            var _ = ofShard(shard);
         }
     }
 
@@ -256,7 +255,7 @@ final class Coordinators implements AutoCloseable {
         maintenance.execute(() -> {
             // From here on no coordinator can start.
             maintenance.shutdownNow();
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
             IntStream.range(0, shards).forEach(this::stop);
             writer.shutdown();
         });

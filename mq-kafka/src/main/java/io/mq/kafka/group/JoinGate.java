@@ -47,7 +47,7 @@ final class JoinGate {
             replaced.complete(null);
         }
         // Kafka removes a new member after this time, so an older join is no part of a first rebalance.
-        var unused = ended.completeOnTimeout(
+        var _ = ended.completeOnTimeout(
                         null, GroupCoordinatorConfig.CLASSIC_GROUP_NEW_MEMBER_JOIN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .thenRun(() -> remove(group, member, ended));
         return join.whenComplete((response, failure) -> {
@@ -87,7 +87,7 @@ final class JoinGate {
      */
     private synchronized CompletableFuture<ConsumerGroupHeartbeatResponseData> releaseAndJoin(
             RequestContext context, ConsumerGroupHeartbeatRequestData join) {
-        var unused = service.consumerGroupHeartbeat(
+        var _ = service.consumerGroupHeartbeat(
                 context,
                 join.duplicate().setMemberEpoch(ConsumerGroupHeartbeatRequest.LEAVE_GROUP_STATIC_MEMBER_EPOCH));
         return service.consumerGroupHeartbeat(context, join);

@@ -75,7 +75,7 @@ final class MemberApis {
         CompletableFuture<T> response = requests.serve(call, id, KafkaGroupSession::requireMember, coordinator -> {
             if (id.isAmbiguous() && requests.groups().members().hasMembers(id.name())) {
                 // A member from before an upgrade may neither join nor commit. Its next heartbeat retries a failure.
-                var unused = requests.groups().ids().claim(coordinator.epoch(), id);
+                var _ = requests.groups().ids().claim(coordinator.epoch(), id);
             }
             return action.apply(coordinator);
         });

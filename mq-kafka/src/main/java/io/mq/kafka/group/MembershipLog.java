@@ -161,7 +161,7 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
                     .toList();
             deleted = deleted.thenCompose(done -> store.apply(some));
         }
-        var unused = deleted.whenComplete((done, ignored) -> fail(cause));
+        var _ = deleted.whenComplete((done, ignored) -> fail(cause));
     }
 
     @Override
@@ -248,7 +248,7 @@ final class MembershipLog implements PartitionWriter, CoordinatorLoader<Coordina
             return;
         }
         CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
-        var unused = (next.records.isEmpty() ? written : written.thenCompose(ready -> store.apply(next.records)))
+        var _ = (next.records.isEmpty() ? written : written.thenCompose(ready -> store.apply(next.records)))
                 .thenRunAsync(
                         () -> {
                             listener().onHighWatermarkUpdated(partition, next.end);

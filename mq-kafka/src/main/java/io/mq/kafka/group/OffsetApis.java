@@ -161,7 +161,7 @@ final class OffsetApis {
                 .validate(call.context(), commit.probe)
                 .thenComposeAsync(
                         valid -> {
-                            var unused = groups.members().renew(group, commit.probe.memberId());
+                            var _ = groups.members().renew(group, commit.probe.memberId());
                             return requests.session(call)
                                     .commit(coordinator.epoch(), group, commit.offsets.values(), commit.isMember());
                         },

@@ -130,7 +130,7 @@ final class Production {
         if (turn.isDone()) {
             proceed();
         } else {
-            var unused = turn.thenRunAsync(this::proceed, call.worker());
+            var _ = turn.thenRunAsync(this::proceed, call.worker());
         }
         return call.state(
                         SequenceGaps.class,
@@ -173,7 +173,7 @@ final class Production {
 
     private void submitLarge(Append append, int batchBytesMax) {
         MemoryAccount.Reservation memory = account(Share.LARGE_READS).reserve((long) COPIES * batchBytesMax);
-        var unused = memory.granted(call.worker()).thenRun(() -> {
+        var _ = memory.granted(call.worker()).thenRun(() -> {
             try (memory) {
                 if (!append.trySubmit(batchBytesMax)) {
                     append.failed(new RecordTooLargeException(
@@ -294,12 +294,12 @@ final class Production {
             CompletableFuture<Published> publishing = session.publish(partition, batch);
             if (publishing.isCompletedExceptionally()) {
                 // The next request must see this refusal.
-                var unused = publishing.whenComplete((none, failure) -> failed(failure));
+                var _ = publishing.whenComplete((none, failure) -> failed(failure));
                 return;
             }
             int awaited = first == null ? 0 : 1;
             openFirst += awaited;
-            var unused = publishing.whenCompleteAsync(
+            var _ = publishing.whenCompleteAsync(
                     (published, failure) -> {
                         openFirst -= awaited;
                         if (failure == null) {
@@ -364,7 +364,7 @@ final class Production {
         /** Makes the error retriable if this node may have lacked the latest access rules. */
         private void confirm(BrokerException denial) {
             open++;
-            var unused = broker.refusals()
+            var _ = broker.refusals()
                     .confirm(denial)
                     .thenApply(KafkaErrors::of)
                     .thenAcceptAsync(

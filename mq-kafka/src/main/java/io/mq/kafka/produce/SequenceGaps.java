@@ -64,7 +64,7 @@ final class SequenceGaps implements AutoCloseable {
         }
         if (Errors.forCode(result.errorCode()).exception() instanceof RetriableException
                 && outcome.partition.topic().length() <= Names.CHARS_MAX) {
-            var unused = retriable.tryPut(outcome.partition, outcome.batch);
+            var _ = retriable.tryPut(outcome.partition, outcome.batch);
         }
     }
 

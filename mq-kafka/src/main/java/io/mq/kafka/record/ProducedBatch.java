@@ -9,7 +9,6 @@ import java.util.Optional;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.record.internal.BaseRecords;
-import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Records;
@@ -74,7 +73,7 @@ public final class ProducedBatch {
 
     private static void requireValidHeader(DefaultRecordBatch batch) {
         // Throws for an unknown codec.
-        CompressionType unused = batch.compressionType();
+        var _ = batch.compressionType();
         int count = batch.countOrNull();
         if (batch.baseOffset() != 0 || count < 1 || batch.lastOffset() != count - 1) {
             throw new InvalidRecordException(

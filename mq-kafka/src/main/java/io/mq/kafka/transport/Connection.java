@@ -254,7 +254,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 pausedUntilNanos = untilNanos;
                 // A closed connection should not stay in memory for a long pause, which check() ends instead.
                 if (nanos < TimeUnit.SECONDS.toNanos(10)) {
-                    var unused = socket.eventLoop().schedule(this::advance, nanos, TimeUnit.NANOSECONDS);
+                    var _ = socket.eventLoop().schedule(this::advance, nanos, TimeUnit.NANOSECONDS);
                 }
             }
         });
@@ -334,7 +334,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!isClosed) {
             LOG.log(Level.DEBUG, "Closing the Kafka connection from {0}: {1}", clientAddress, reason);
             closed();
-            var unused = socket.close();
+            var _ = socket.close();
         }
     }
 

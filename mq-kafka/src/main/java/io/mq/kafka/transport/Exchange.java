@@ -149,7 +149,7 @@ final class Exchange implements Call {
         header = new RequestHeader(new RequestHeaderData(reader, headerVersion), headerVersion);
         AbstractRequest request = AbstractRequest.parseRequest(api.key(), version, reader).request;
         frame.growCharge(reader.heapBytes());
-        var unused = serve(api, request)
+        var _ = serve(api, request)
                 .whenCompleteAsync((result, failure) -> end(() -> respond(request, result, failure)), worker());
     }
 
@@ -169,7 +169,7 @@ final class Exchange implements Call {
         header = new RequestHeader(ApiKeys.SASL_AUTHENTICATE, (short) 0, "", 0);
         SaslAuthenticateRequestData request =
                 new SaslAuthenticateRequestData().setAuthBytes(frame.bytes().array());
-        var unused = connection
+        var _ = connection
                 .login()
                 .authenticate(this, request)
                 .whenCompleteAsync((result, failure) -> end(() -> encodeBare(result.authBytes())), worker());
@@ -261,7 +261,7 @@ final class Exchange implements Call {
     /** Disconnects instead of responding if the rules may have been stale, because every client retries after that. */
     private void confirmDenial() {
         Sessions sessions = connection.shared().sessions();
-        var unused = sessions.refusals().catchUp().whenComplete((done, failure) -> {
+        var _ = sessions.refusals().catchUp().whenComplete((done, failure) -> {
             if (failure != null || sessions.policyRevision() != policyRevision) {
                 response.release();
                 response = null;
@@ -375,7 +375,7 @@ final class Exchange implements Call {
 
     @Override
     public void onCancel(Runnable action) {
-        var unused = cancelled.whenCompleteAsync((none, failure) -> action.run(), worker());
+        var _ = cancelled.whenCompleteAsync((none, failure) -> action.run(), worker());
     }
 
     @Override

@@ -176,7 +176,7 @@ final class FrameReader {
             }
             reservation = ListenerResources.reserve(account, bytes);
             if (!reservation.isGranted()) {
-                var unused = reservation.granted(loop).thenRun(resume);
+                var _ = reservation.granted(loop).thenRun(resume);
             }
         }
         if (!reservation.isGranted()) {

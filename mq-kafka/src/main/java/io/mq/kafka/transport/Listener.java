@@ -141,7 +141,7 @@ public final class Listener implements AutoCloseable {
                 shared.connections().countRefusal();
             }
             traffic.refused();
-            var unused = socket.close();
+            var _ = socket.close();
             return;
         }
         traffic.opened();
@@ -187,7 +187,7 @@ public final class Listener implements AutoCloseable {
         }
         if (!loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(STOP_TIMEOUT.toMillis())
                 || !hasStopped) {
-            var unused = Deadlines.logMissed("stopping the Kafka listener's threads", STOP_TIMEOUT);
+            var _ = Deadlines.logMissed("stopping the Kafka listener's threads", STOP_TIMEOUT);
         }
     }
 }

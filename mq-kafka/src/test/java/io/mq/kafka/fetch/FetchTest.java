@@ -104,7 +104,7 @@ class FetchTest {
     void kafkasConsumerReadsWhatItsProducerWrote(String codec) {
         KafkaProducer<byte[], byte[]> producer = kafka.producer("compression.type=" + codec, "batch.size=2000");
         for (int i = 0; i < 2_000; i++) {
-            var unused = producer.send(new ProducerRecord<>(topic, 0, 1_000L - i % 7, null, bytes("value " + i)));
+            var _ = producer.send(new ProducerRecord<>(topic, 0, 1_000L - i % 7, null, bytes("value " + i)));
         }
         producer.flush();
 

@@ -6,7 +6,6 @@ import static io.mq.kafka.record.DataRequests.idempotent;
 import static io.mq.kafka.record.DataRequests.produce;
 import static io.mq.kafka.record.DataRequests.setting;
 import static io.mq.kafka.record.DataRequests.topic;
-import static io.mq.kafka.record.DataRequests.values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +17,7 @@ import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.message.topic.TopicSetting;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;
+import io.mq.kafka.record.DataRequests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -111,7 +111,7 @@ class CompressedTopicsTest {
 
         publish(topic, true);
 
-        assertThat(values(kafka, topic + ".dlq")).containsExactly(TEXT);
+        assertThat(DataRequests.values(kafka, topic + ".dlq")).containsExactly(TEXT);
     }
 
     @ParameterizedTest
@@ -123,7 +123,7 @@ class CompressedTopicsTest {
         send(topic, "lz4", TEXT.getBytes(UTF_8));
 
         assertThat(storedBytes(topic)).isLessThan(LIMIT / 10);
-        assertThat(values(kafka, topic)).containsExactly(TEXT, TEXT);
+        assertThat(DataRequests.values(kafka, topic)).containsExactly(TEXT, TEXT);
     }
 
     @Test
@@ -180,7 +180,7 @@ class CompressedTopicsTest {
 
         assertThat(produce(kafka.connect(), topic, idempotent(1, 0, 0, TEXT)).baseOffset())
                 .isZero();
-        assertThat(values(kafka, topic)).containsExactly(TEXT);
+        assertThat(DataRequests.values(kafka, topic)).containsExactly(TEXT);
     }
 
     @Test

@@ -10,7 +10,6 @@ import static io.mq.kafka.record.DataRequests.produce;
 import static io.mq.kafka.record.DataRequests.produced;
 import static io.mq.kafka.record.DataRequests.setting;
 import static io.mq.kafka.record.DataRequests.topic;
-import static io.mq.kafka.record.DataRequests.values;
 import static org.apache.kafka.common.record.internal.DefaultRecordBatch.LAST_OFFSET_DELTA_OFFSET;
 import static org.apache.kafka.common.record.internal.DefaultRecordBatch.RECORDS_COUNT_OFFSET;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,6 +31,7 @@ import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.message.topic.TopicSetting;
 import io.mq.kafka.RawClient;
 import io.mq.kafka.TestKafka;
+import io.mq.kafka.record.DataRequests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -159,7 +159,7 @@ class ProduceTest {
         assertThat(error(produced(client))).isEqualTo(Errors.UNSUPPORTED_COMPRESSION_TYPE);
         assertThat(error(produce(client, "missing", batch("a")))).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
 
-        assertThat(values(kafka, topic)).isEmpty();
+        assertThat(DataRequests.values(kafka, topic)).isEmpty();
     }
 
     private static MemoryRecords withCount(MemoryRecords batch, int count) {
@@ -182,7 +182,7 @@ class ProduceTest {
         assertThat(error(produced(client))).isEqualTo(Errors.MESSAGE_TOO_LARGE);
         assertThat(produced(client).baseOffset()).isZero();
         assertThat(produced(client).baseOffset()).isOne();
-        assertThat(values(kafka, topic)).singleElement().asString().hasSize(limit);
+        assertThat(DataRequests.values(kafka, topic)).singleElement().asString().hasSize(limit);
         await().until(() -> kafka.broker().memory().account(Share.LARGE_READS).used() == 0);
     }
 
@@ -211,7 +211,7 @@ class ProduceTest {
                 .extracting(results -> error(results.partitionResponses().get(0)))
                 .containsExactly(Errors.NONE, Errors.MESSAGE_TOO_LARGE, Errors.NONE);
         assertThat(produced(client).baseOffset()).isZero();
-        assertThat(Stream.of(before, topic, after).flatMap(name -> values(kafka, name).stream()))
+        assertThat(Stream.of(before, topic, after).flatMap(name -> DataRequests.values(kafka, name).stream()))
                 .containsExactly("before", "next", "after");
         await().until(() ->
                 kafka.broker().memory().account(Share.KAFKA_REQUESTS).used() == 0);
@@ -245,7 +245,7 @@ class ProduceTest {
     @ValueSource(ints = {4 << 20, 8 << 20})
     void javaProducerGivesUpABatchThatItCannotSplit(int bytes) throws Exception {
         var producer = kafka.producer("max.request.size=20000000", "linger.ms=60000");
-        var unused = producer.partitionsFor(topic);
+        var _ = producer.partitionsFor(topic);
 
         var large = producer.send(new ProducerRecord<>(topic, 0, null, new byte[bytes]));
         var tiny = producer.send(new ProducerRecord<>(topic, 0, null, new byte[1]));
@@ -274,7 +274,7 @@ class ProduceTest {
         assertThat(client.<ProduceResponseData>receive().responses())
                 .extracting(results -> error(results.partitionResponses().get(0)))
                 .containsExactly(Errors.NONE, Errors.NONE, Errors.NOT_ENOUGH_REPLICAS);
-        assertThat(values(kafka, topic)).isEmpty();
+        assertThat(DataRequests.values(kafka, topic)).isEmpty();
     }
 
     @ParameterizedTest
@@ -310,7 +310,7 @@ class ProduceTest {
         assertThat(produce(client, topic, MemoryRecords.withRecords(Compression.NONE, record))
                         .errorMessage())
                 .containsPattern("record 0 has \\d+ bytes, at most \\d+ are allowed");
-        assertThat(values(kafka, topic)).isEmpty();
+        assertThat(DataRequests.values(kafka, topic)).isEmpty();
     }
 
     @Test
@@ -328,7 +328,7 @@ class ProduceTest {
         assertThat(keyless.recordErrors())
                 .extracting(BatchIndexAndErrorMessage::batchIndex)
                 .containsExactly(1);
-        assertThat(values(kafka, compacted)).isEmpty();
+        assertThat(DataRequests.values(kafka, compacted)).isEmpty();
     }
 
     @ParameterizedTest
@@ -357,7 +357,7 @@ class ProduceTest {
 
         assertThat(IntStream.range(0, 3).mapToObj(i -> produced(client).baseOffset()))
                 .containsExactly(1L, 2L, 1L);
-        assertThat(values(kafka, topic)).containsExactly("0", "1", "2");
+        assertThat(DataRequests.values(kafka, topic)).containsExactly("0", "1", "2");
     }
 
     @Test
@@ -369,7 +369,7 @@ class ProduceTest {
             DISK.awaitArrival();
             long one = journal().used();
             client.send(produce(topic, idempotent(10, 0, 1, "1")), PRODUCE);
-            values(kafka, topic);
+            DataRequests.values(kafka, topic);
             other.send(produce(topic, idempotent(11, 0, 0, "x")), PRODUCE);
             await().until(() -> journal().used() >= 2 * one);
         } finally {
@@ -391,7 +391,7 @@ class ProduceTest {
         }
 
         await().until(() -> error(idempotent(12, 0, 0, "a")) == Errors.NONE);
-        assertThat(values(kafka, topic)).containsExactly("a");
+        assertThat(DataRequests.values(kafka, topic)).containsExactly("a");
     }
 
     @Test
@@ -401,7 +401,7 @@ class ProduceTest {
         assertThat(error(idempotent(0, 1, 0, "a"))).isEqualTo(Errors.NONE);
         assertThat(error(idempotent(0, 1, 2, "c"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(error(idempotent(0, 0, 1, "b"))).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
-        assertThat(values(kafka, topic)).containsExactly("a");
+        assertThat(DataRequests.values(kafka, topic)).containsExactly("a");
     }
 
     @Test
@@ -419,7 +419,7 @@ class ProduceTest {
         assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         assertThat(error(idempotent(8, 0, 0, "0"))).isEqualTo(Errors.NONE);
         assertThat(error(idempotent(8, 0, 1, "1"))).isEqualTo(Errors.NONE);
-        assertThat(values(kafka, topic)).containsExactly("0", "1");
+        assertThat(DataRequests.values(kafka, topic)).containsExactly("0", "1");
     }
 
     private void identifyAs(String software) {
@@ -440,7 +440,7 @@ class ProduceTest {
         assertThat(error(idempotent(44, 0, 1, "1"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         assertThat(error(idempotent(44, 0, 0, "0"))).isEqualTo(Errors.NONE);
         assertThat(error(idempotent(44, 0, 1, "1"))).isEqualTo(Errors.NONE);
-        assertThat(values(kafka, topic)).containsExactly("0", "1");
+        assertThat(DataRequests.values(kafka, topic)).containsExactly("0", "1");
     }
 
     @Test
@@ -457,7 +457,7 @@ class ProduceTest {
 
         assertThat(error(idempotent(45, 0, 7, "7"))).isEqualTo(Errors.NONE);
         assertThat(error(idempotent(45, 0, 8, "8"))).isEqualTo(Errors.NONE);
-        assertThat(values(kafka, topic)).containsExactly("7", "8");
+        assertThat(DataRequests.values(kafka, topic)).containsExactly("7", "8");
     }
 
     @Test
@@ -488,7 +488,7 @@ class ProduceTest {
         assertThat(error(idempotent(43, 0, 2, "2"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         assertThat(error(idempotent(43, 0, 3, "3"))).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
         assertThat(error(idempotent(43, 0, 2, "2"))).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
-        assertThat(values(kafka, topic)).containsExactly("0");
+        assertThat(DataRequests.values(kafka, topic)).containsExactly("0");
     }
 
     @Test

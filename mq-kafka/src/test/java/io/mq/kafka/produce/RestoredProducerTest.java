@@ -3,7 +3,6 @@ package io.mq.kafka.produce;
 import static io.mq.kafka.record.DataRequests.idempotent;
 import static io.mq.kafka.record.DataRequests.produce;
 import static io.mq.kafka.record.DataRequests.topic;
-import static io.mq.kafka.record.DataRequests.values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.mq.core.broker.backup.SnapshotJobs;
 import io.mq.core.file.NioDisk;
 import io.mq.core.offline.SnapshotRestore.Mode;
 import io.mq.kafka.TestKafka;
+import io.mq.kafka.record.DataRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ class RestoredProducerTest {
         assertThat(send(kafka.producer(), "new")).isOne();
         send(known, "known");
         send(unknown, "unknown");
-        assertThat(values(kafka, topic)).containsExactly("saved", "new", "known", "unknown");
+        assertThat(DataRequests.values(kafka, topic)).containsExactly("saved", "new", "known", "unknown");
     }
 
     @Test
@@ -88,7 +88,7 @@ class RestoredProducerTest {
         assertThat(send(2, "after a gap").errorCode()).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code());
         assertThat(send(0, "saved").baseOffset()).isZero();
         assertThat(send(1, "retried").baseOffset()).isOne();
-        assertThat(values(kafka, topic)).containsExactly("saved", "retried");
+        assertThat(DataRequests.values(kafka, topic)).containsExactly("saved", "retried");
     }
 
     @Test

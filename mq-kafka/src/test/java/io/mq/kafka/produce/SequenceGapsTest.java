@@ -27,7 +27,7 @@ class SequenceGapsTest {
     @Test
     void gapWaitsForTheOutcomeOfTheEarlierRequest() {
         CompletableFuture<List<Outcome>> earlier = new CompletableFuture<>();
-        var unused = gaps.reviseInOrder(earlier);
+        var _ = gaps.reviseInOrder(earlier);
         Outcome later = outcome(0, 2, OUT_OF_ORDER_SEQUENCE_NUMBER);
         CompletableFuture<Void> revised = gaps.reviseInOrder(CompletableFuture.completedFuture(List.of(later)));
         assertThat(revised).isNotDone();

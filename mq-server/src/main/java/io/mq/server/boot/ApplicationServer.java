@@ -35,6 +35,8 @@ final class ApplicationServer {
 
     private static final String MICRO = "fish.payara.micro.impl.PayaraMicroImpl";
 
+    private static final String POLICY = "org.glassfish.exousia.modules.def.DefaultPolicy";
+
     /** The size of the HTTP thread pool. A small pool is enough, because requests never block on a disk or a client. */
     private static final int HTTP_THREADS_MAX = 32;
 
@@ -81,6 +83,9 @@ final class ApplicationServer {
         // This check rejects non-ASCII bytes, which browsers send in cookies. The application installs its own check.
         System.getProperties()
                 .putIfAbsent("org.glassfish.grizzly.http.STRICT_HEADER_VALUE_VALIDATION_RFC_9110", "false");
+        // Payara's own launcher sets these. Without them, there is no policy that enforces an application's roles.
+        System.getProperties().putIfAbsent("jakarta.security.jacc.PolicyFactory.provider", POLICY + "Factory");
+        System.getProperties().putIfAbsent("jakarta.security.jacc.policy.provider", POLICY);
         List<WebApplication> applications = archives.applications();
         boolean isMqAlone = archives.isMqAlone();
         PayaraMicroBoot micro = load(ServerClassLoader.unpack(directory.unpacked(), isMqAlone));

@@ -62,6 +62,7 @@ public final class ConsoleFilter implements Filter {
                 && !isClientDisconnect(record)
                 && !isNonHttpInput(record)
                 && !isMovedLibrary(record)
+                && !isUngeneratedClass(logger, record)
                 && !repeatsRefusedStart(logger);
     }
 
@@ -80,6 +81,12 @@ public final class ConsoleFilter implements Filter {
     private static boolean isMovedLibrary(LogRecord record) {
         return "org.glassfish.wasp.runtime.TldScanner".equals(record.getLoggerName())
                 && String.valueOf(record.getMessage()).contains("/applications/" + LightEar.APPLICATION_NAME + "/");
+    }
+
+    /** Matches the EJB container's warning that a class is missing, just before it generates that class. */
+    private static boolean isUngeneratedClass(String logger, LogRecord record) {
+        return logger.endsWith(".com.sun.ejb")
+                && String.valueOf(record.getMessage()).startsWith("Class Not loaded yet");
     }
 
     private static boolean isFromApplication(String logger, LogRecord record) {

@@ -1,7 +1,5 @@
 package io.mq.server.boot;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import fish.payara.micro.boot.loader.ExplodedURLClassloader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,17 +22,17 @@ final class ServerClassLoader extends ExplodedURLClassloader {
      * initialize during deployment. Their classes stay loadable, because other modules refer to them.
      */
     private static final List<String> DORMANT_MODULES = List.of(
+            "agentic-ai-core",
+            "data-core",
             "gf-jms-injection",
             "hibernate-validator-cdi",
             "jakarta.faces",
             "jersey-bean-validation",
             "jersey-media-jaxb",
             "jersey-media-json-jackson",
-            "jersey-media-moxy",
             "jersey-media-multipart",
             "krazo-",
             "microprofile-openapi",
-            "microprofile-opentracing",
             "payara-jbatch",
             "payara-jsr107",
             "payara-micro-cdi",
@@ -45,8 +43,6 @@ final class ServerClassLoader extends ExplodedURLClassloader {
 
     /** The directory of {@link java.util.ServiceLoader} provider files. */
     private static final String SERVICES = "META-INF/services/";
-
-    private static final String HTTP2_DECODER = "org.glassfish.grizzly.http2.DecoderUtils";
 
     private final JarIndex modules;
     private final boolean isMqAlone;
@@ -94,21 +90,8 @@ final class ServerClassLoader extends ExplodedURLClassloader {
         JarEntry entry = found.entry();
         try (InputStream in = found.jar().getInputStream(entry)) {
             byte[] bytes = in.readNBytes(Math.toIntExact(entry.getSize()));
-            if (name.equals(HTTP2_DECODER)) {
-                bytes = withoutExpectCase(bytes);
-            }
             return defineClass(name, bytes, 0, bytes.length, found.source());
         }
-    }
-
-    /**
-     * Disables the decoder's {@code case "expect"}, which lacks a {@code break} and therefore resets the stream. The
-     * string constant is changed to upper case, which no HTTP/2 header name matches.
-     */
-    private static byte[] withoutExpectCase(byte[] classFile) {
-        return new String(classFile, ISO_8859_1)
-                .replace("\0\6expect", "\0\6EXPECT")
-                .getBytes(ISO_8859_1);
     }
 
     /**

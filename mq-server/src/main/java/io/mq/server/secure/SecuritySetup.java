@@ -56,7 +56,6 @@ final class SecuritySetup {
      * @param furtherHosts certificate host names in addition to this machine's own names and addresses
      * @param user the name of the administrator to create; empty if the cluster already has one
      */
-    @SuppressWarnings("try") // The lock only needs to be held.
     SecureReport secure(AuthorityFolders authorityFolders, List<String> furtherHosts, Optional<String> user)
             throws IOException, InterruptedException, StartupFailedException {
         if (folder.exists()) {
@@ -120,7 +119,6 @@ final class SecuritySetup {
     }
 
     /** Writes a file from which the node creates an administrator at its next start. */
-    @SuppressWarnings("try") // The lock only needs to be held.
     SecureReport addAdministrator(String user, boolean revokesTokens) throws IOException, StartupFailedException {
         requireSecured();
         try (Closeable lock = lock()) {

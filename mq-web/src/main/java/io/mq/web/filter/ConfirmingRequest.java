@@ -82,7 +82,7 @@ public final class ConfirmingRequest extends HttpServletRequestWrapper {
         } else {
             // The container sends this status if it ends the request itself, as at a shutdown.
             response.setStatus(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
-            var unused = refusals.confirm(withheld).thenAcceptAsync(error -> send(error, context), exchange.executor());
+            var _ = refusals.confirm(withheld).thenAcceptAsync(error -> send(error, context), exchange.executor());
         }
     }
 

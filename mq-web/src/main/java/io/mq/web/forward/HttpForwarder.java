@@ -106,6 +106,7 @@ public final class HttpForwarder {
     private final Semaphore permits = new Semaphore(REQUESTS_MAX);
 
     /** The requests in flight, by the future of their response. */
+    @SuppressWarnings("UndefinedEquals") // A future is an identity.
     private final Map<CompletableFuture<?>, OpenRequest> open = new ConcurrentHashMap<>();
 
     private volatile boolean isDraining;

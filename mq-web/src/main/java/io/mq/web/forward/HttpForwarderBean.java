@@ -76,7 +76,7 @@ public class HttpForwarderBean {
             if (isConnected || response.status() != HttpURLConnection.HTTP_OK) {
                 return response;
             }
-            var unused = LeaseTokens.read(response.body(), executor)
+            var _ = LeaseTokens.read(response.body(), executor)
                     .thenAccept(tokens -> release(tokens, request, leadership));
             throw BrokerException.of(Reason.OUTCOME_UNKNOWN, "the client has disconnected");
         }));
@@ -96,7 +96,7 @@ public class HttpForwarderBean {
                 .map(token -> "{\"token\":\"%s\",\"action\":\"release\"}".formatted(token))
                 .collect(Collectors.joining(",", "{\"results\":[", "]}"))
                 .getBytes(StandardCharsets.UTF_8);
-        var unused = requests.send(new HttpForwarder.Request("POST", target, headers, body), leadership, call -> {})
+        var _ = requests.send(new HttpForwarder.Request("POST", target, headers, body), leadership, call -> {})
                 .thenAccept(response -> response.body().close());
     }
 

@@ -7,7 +7,6 @@ import io.mq.web.transport.Exchange;
 import io.mq.web.transport.Exchanges;
 import io.mq.web.transport.Upload;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.glassfish.grizzly.filterchain.FilterChainContext;
 import org.glassfish.grizzly.http.HttpContent;
 import org.glassfish.grizzly.http.HttpRequestPacket;
@@ -52,7 +51,7 @@ record Admission(
             // size limit.
             exchange.requestMemory()
                     .resize((long) Upload.COPIES * first.getContent().remaining());
-        } else if (mayContinue(filters, request)) {
+        } else if (!request.requiresAcknowledgement() || acknowledge(filters, request)) {
             request.setAttribute(
                     UPLOAD,
                     new Upload(
@@ -93,23 +92,13 @@ record Admission(
     }
 
     /** Answers an Expect header. Returns false if Grizzly will reject the request for an unknown expectation. */
-    private static boolean mayContinue(FilterChainContext filters, HttpRequestPacket request) {
-        if (Connections.isHttp2(filters.getConnection(), request)) {
-            // The launcher keeps Grizzly's HTTP/2 decoder from recognizing the header.
-            return acknowledge(request, filters::write) || !request.requiresAcknowledgement();
-        }
-        return !request.requiresAcknowledgement() || acknowledge(request, filters::write);
-    }
-
-    /** Sends 100 Continue if the Expect header asks for it, and returns whether it does. */
-    static boolean acknowledge(HttpRequestPacket request, Consumer<HttpResponsePacket> write) {
+    private static boolean acknowledge(FilterChainContext filters, HttpRequestPacket request) {
         if (!"100-continue".equalsIgnoreCase(request.getHeader(Header.Expect))) {
             return false;
         }
         HttpResponsePacket response = request.getResponse();
-        response.setStatus(HttpStatus.CONINTUE_100);
-        response.setAcknowledgement(true);
-        write.accept(response);
+        response.setInterimStatus(HttpStatus.CONINTUE_100);
+        filters.write(response);
         return true;
     }
 

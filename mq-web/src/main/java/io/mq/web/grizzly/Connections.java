@@ -146,6 +146,7 @@ final class Connections extends ConnectionProbe.Adapter {
         return isHttp2(connection, request) ? STREAM_BYTES : 0;
     }
 
+    @SuppressWarnings("ReferenceEquality") // A connection is an identity.
     static boolean isHttp2(Connection connection, HttpRequestPacket request) {
         return request.getProcessingState().getHttpContext().getCloseable() != connection;
     }

@@ -75,7 +75,7 @@ final class EarlyResponseBytes extends HttpProbe.Adapter implements ClientChanne
     }
 
     @Override
-    @SuppressWarnings("rawtypes") // The overridden method uses a raw type.
+    @SuppressWarnings({"rawtypes", "ReferenceEquality"}) // A connection is a raw type here, and an identity.
     public void onDataSentEvent(Connection target, Buffer head) {
         if (target == connection) {
             synchronized (this) {

@@ -291,7 +291,7 @@ public final class ExchangeFilter extends BaseFilter implements AutoCloseable {
     private NextAction suspend(FilterChainContext filters, CompletableFuture<?> until, Runnable resume) {
         NextAction suspended = filters.getSuspendAction();
         filters.suspend();
-        var unused = until.thenRunAsync(resume, exchanges.executor());
+        var _ = until.thenRunAsync(resume, exchanges.executor());
         return suspended;
     }
 

@@ -18,6 +18,7 @@ import org.glassfish.grizzly.nio.NIOConnection;
 import org.glassfish.grizzly.ssl.SSLUtils;
 
 /** @param stream the connection itself for an HTTP/1 request, or the stream for an HTTP/2 request */
+@SuppressWarnings("ReferenceEquality") // A connection is an identity.
 public record GrizzlyChannel(Connection<?> connection, Closeable stream, FilterChain chain, HttpResponsePacket response)
         implements ClientChannel {
 

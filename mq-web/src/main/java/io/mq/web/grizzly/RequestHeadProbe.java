@@ -30,11 +30,6 @@ final class RequestHeadProbe extends HttpProbe.Adapter {
         HttpRequestPacket request = (HttpRequestPacket) head;
         requireSafeLines((Buffer) HEAD_BYTES.get(head), size);
         declineUpgrade(request);
-        if (request.isChunked() && request.requiresAcknowledgement()) {
-            // Grizzly passes a chunked request to the filters only with its first chunk, which the client holds back.
-            Connection<?> client = connection;
-            Admission.acknowledge(request, response -> client.write(response, null));
-        }
     }
 
     /**

@@ -95,6 +95,7 @@ public final class TlsFilter extends SSLBaseFilter {
 
     /** Forwards a request that arrives in one read with a TLS 1.3 half-close. Grizzly would drop it. */
     @Override
+    @SuppressWarnings("ReferenceEquality") // The buffers are compared by identity.
     protected NextAction unwrapAll(FilterChainContext filters, SSLConnectionContext ssl) throws SSLException {
         Object encrypted = filters.getMessage();
         NextAction next = super.unwrapAll(filters, ssl);

@@ -425,7 +425,7 @@ public final class AccessJson {
 
             @Schema(
                     implementation = String.class,
-                    example = "90d",
+                    examples = "90d",
                     description =
                             "By default the token never expires. For a caller with a JWT who is no administrator, the default and maximum is 30d. A token of the same owner as the calling API token expires with that one at the latest")
             Duration expiresIn,

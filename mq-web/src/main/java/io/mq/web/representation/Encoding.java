@@ -33,7 +33,7 @@ public enum Encoding {
             return StandardCharsets.UTF_8.encode(text);
         }
 
-        /** Replaces invalid UTF-8 with U+FFFD. This encoding is for display; only base64 is lossless. */
+        // Replaces invalid UTF-8 with U+FFFD. This encoding is for display; only base64 is lossless.
         @Override
         String encode(ByteBuffer bytes) {
             return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();

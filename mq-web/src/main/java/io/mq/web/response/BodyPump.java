@@ -48,7 +48,7 @@ public final class BodyPump {
         try {
             CompletableFuture<?> pause = writeAvailable();
             if (pause != null) {
-                var unused = pause.whenCompleteAsync((done, failure) -> run(), exchange.executor());
+                var _ = pause.whenCompleteAsync((done, failure) -> run(), exchange.executor());
                 return;
             }
         } catch (IOException | RuntimeException e) {

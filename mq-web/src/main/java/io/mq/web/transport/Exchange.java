@@ -161,7 +161,7 @@ public final class Exchange {
      */
     public void cancelOnDisconnect(Future<?> call) {
         isClientWatched = true;
-        var unused = closed.thenRun(() -> call.cancel(true));
+        var _ = closed.thenRun(() -> call.cancel(true));
     }
 
     /**

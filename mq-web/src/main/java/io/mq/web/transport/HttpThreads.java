@@ -15,7 +15,7 @@ public final class HttpThreads {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(BrokerThreads.named("mq-http-timer"));
         long tick = StallDetector.TICK.toMillis();
-        var unused = timer.scheduleWithFixedDelay(task, tick, tick, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(task, tick, tick, TimeUnit.MILLISECONDS);
         return timer;
     }
 }

@@ -39,7 +39,7 @@ public final class SerialRequests {
                             // Run the step on this thread. Completing the future also makes JAX-RS render the response
                             // on this
                             // thread, so the next step waits for that work too.
-                            var unused = result.completeAsync(step, Runnable::run);
+                            var _ = result.completeAsync(step, Runnable::run);
                             permits.release();
                         },
                         executor)

@@ -44,7 +44,7 @@ class SerialRequestsTest {
     @Test
     void blockedWriteDoesNotDelayTheNextStep() {
         CompletableFuture<Void> responding = new CompletableFuture<>();
-        var unused = requests.submit(() -> 1, workers::add, responding);
+        var _ = requests.submit(() -> 1, workers::add, responding);
         var unusedNext = requests.submit(() -> 2, workers::add, new CompletableFuture<>());
         assertThat(workers).hasSize(1);
 

@@ -71,13 +71,11 @@ class ArchiveIT {
 
     @Test
     void secondCommandUsesTheClassArchive() throws IOException {
-        // Copy the installation to a path without a space. Java 17 omits a jar from the class data sharing (CDS)
-        // archive if its path contains a space.
-        shell.run("cp -R \"$UNPACKED\" plain; XDG_CACHE_HOME= plain/bin/mq --version");
+        shell.run("XDG_CACHE_HOME= mq --version");
         await().atMost(Shell.TIMEOUT)
                 .until(() -> shell.run("ls .cache/mq"), files -> files.matches(".*jsa\n.*attempt\n"));
 
-        assertThat(shell.run("XDG_CACHE_HOME= _JAVA_OPTIONS=-Xlog:class+load plain/bin/mq --version"))
+        assertThat(shell.run("XDG_CACHE_HOME= _JAVA_OPTIONS=-Xlog:class+load mq --version"))
                 .contains("io.mq.cli.Mq source: shared objects file");
     }
 

@@ -27,8 +27,8 @@ class LauncherIT {
         shell.export("CHECKOUT", Shell.CHECKOUT);
         shell.export("JAVA_HOME", home);
         shell.define("java", "printf '%s|' \"data=$MQ_DATA_DIR\" \"$@\"");
-        shell.define("javac", "echo javac 17.0.1");
-        shell.define("mvn", "echo Apache Maven 3.9.0 \"$@\"");
+        shell.define("javac", "echo javac 25.0.1");
+        shell.define("mvn", "echo Apache Maven 3.10.0 \"$@\"");
         shell.run("""
                 sources=$CHECKOUT/packaging/mq-dist/src
                 mkdir -p packaging/mq-dist/src clients/mq-cli/target usr/bin usr/share/mq/lib etc/mq var/lib/mq
@@ -139,7 +139,7 @@ class LauncherIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"Darwin, brew install --cask temurin@17", "Linux, Debian packages: openjdk-17-jdk-headless"})
+    @CsvSource({"Darwin, brew install --cask temurin@25", "Linux, Debian packages: openjdk-25-jdk-headless"})
     void adviceForAMissingJdkSuitsASystemWithoutApt(String system, String advice) throws IOException {
         shell.define("uname", "echo " + system);
         shell.define("javac", "echo Unable to locate a Java Runtime. >&2; exit 1");
@@ -148,6 +148,16 @@ class LauncherIT {
         assertThat(shell.runExpectingFailure("PATH=$HOME/bin ./mq server"))
                 .hasLineCount(1)
                 .contains(advice);
+    }
+
+    @Test
+    void mavenThatIsTooOldIsReplacedOnlyByTheExpectedDownload() throws IOException {
+        shell.define("mvn", "echo Apache Maven 3.9.11");
+        shell.define("curl", "echo \"$@\" >\"$HOME/requests\"; echo damaged");
+
+        assertThat(shell.runExpectingFailure("./mq server")).contains("could not download Maven", "3.10 or newer");
+        assertThat(home.resolve("requests")).content().contains("apache-maven-3.10.");
+        assertThat(home.resolve("target/maven/bin")).doesNotExist();
     }
 
     @Test
@@ -179,7 +189,7 @@ class LauncherIT {
         shell.define("apt-get", "echo \"$@\" >>\"$HOME/apt\"");
         shell.define("micromamba", "echo \"$@\" >>\"$HOME/conda\"");
         shell.define("mvn", """
-                [ "$1" != -v ] || { echo Apache Maven 3.9.0; exit; }
+                [ "$1" != -v ] || { echo Apache Maven 3.10.0; exit; }
                 echo "$@" >>"$HOME/maven"
                 case $* in *"${FAIL:-never}"*) echo '[ERROR] FooTest.claim'; exit 1 ;; *spotless*) exit ;; esac
                 echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1.0 s -- in FooTest'
@@ -210,9 +220,9 @@ class LauncherIT {
                         call -> assertThat(call).endsWith("-Pslow -DskipUnitTests verify -q"));
         assertThat(home.resolve("apt"))
                 .content()
-                .contains("--no-install-recommends chromium chromium-driver kcat shellcheck nodejs npm")
-                .contains("mypy flake8 -qq", "protobuf-compiler libprotobuf-dev -qq");
-        assertThat(home.resolve("conda")).content().contains("-c conda-forge seaweedfs");
+                .contains("--no-install-recommends chromium chromium-driver kcat shellcheck mypy flake8 -qq")
+                .contains("protobuf-compiler libprotobuf-dev -qq");
+        assertThat(home.resolve("conda")).content().contains("-c conda-forge seaweedfs", "-c conda-forge nodejs=26");
     }
 
     @Test
@@ -334,7 +344,7 @@ class LauncherIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.8.0_402", "11.0.22", "16"})
+    @ValueSource(strings = {"1.8.0_402", "11.0.22", "17.0.15", "21.0.8", "24"})
     void rejectsOutdatedJavaVersion(String version) throws IOException {
         Files.writeString(home.resolve("release"), "JAVA_VERSION=\"%s\"\n".formatted(version));
 

@@ -108,7 +108,7 @@ class ClockIT {
         // More than one maintenance pass reads.
         int expiring = 5000;
         for (int i = 0; i < expiring; i++) {
-            var unused = producer.send(Message.of("short").withTtl(HOUR));
+            var _ = producer.send(Message.of("short").withTtl(HOUR));
         }
         producer.send(Message.of("long")).join();
 

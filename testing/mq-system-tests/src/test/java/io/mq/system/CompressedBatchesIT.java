@@ -63,7 +63,7 @@ class CompressedBatchesIT {
                     ProducerConfig.builder(TOPIC).compression(codec).build())) {
                 for (int i = 0; i < 100; i++) {
                     sent.add(codec + " " + i);
-                    var unused = producer.send(Message.of(codec + " " + i));
+                    var _ = producer.send(Message.of(codec + " " + i));
                 }
                 producer.flush();
             }

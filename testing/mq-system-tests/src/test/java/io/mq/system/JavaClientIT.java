@@ -123,7 +123,7 @@ class JavaClientIT {
             try (Producer producer = client.producer(
                     ProducerConfig.builder(wide).compression(compression).build())) {
                 for (int i = 0; i < 100; i++) {
-                    var unused = producer.send(
+                    var _ = producer.send(
                             Message.of("text " + i).withKey("key " + i % 7).withHeader("codec", compression.name()));
                 }
                 producer.flush();
@@ -156,7 +156,7 @@ class JavaClientIT {
                 Consumer first =
                         client.consumer(ConsumerConfig.group(group, wide).build())) {
             for (int i = 0; i < 400; i++) {
-                var unused = producer.send(Message.of("message " + i).toPartition(i % 4));
+                var _ = producer.send(Message.of("message " + i).toPartition(i % 4));
             }
             producer.flush();
             List<String> seen = new ArrayList<>(read(first, 400));
@@ -169,7 +169,7 @@ class JavaClientIT {
                     return first.assignment().size() == 2 && second.assignment().size() == 2;
                 });
                 for (int i = 400; i < 800; i++) {
-                    var unused = producer.send(Message.of("message " + i).toPartition(i % 4));
+                    var _ = producer.send(Message.of("message " + i).toPartition(i % 4));
                 }
                 producer.flush();
                 soon().until(() -> {

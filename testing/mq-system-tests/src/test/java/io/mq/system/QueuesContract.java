@@ -150,7 +150,7 @@ abstract class QueuesContract extends TransactionsContract {
             queue.publish(keyed("b"));
             try (var worker = queue.consume(10)) {
                 List<Message> messages = leased(worker, 3).stream()
-                        .sorted(Comparator.comparing(Message::getOffset))
+                        .sorted(Comparator.comparingLong(Message::getOffset))
                         .toList();
                 assertThat(messages).extracting(Message::getOffset).containsExactly(0L, next, next + 1);
                 queue.settle(messages.subList(1, 3), Action.ACK);

@@ -16,7 +16,7 @@ public final class ReleaseCompatibility {
     /** All releases, the oldest first. */
     static final List<String> RELEASES = List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0");
 
-    public static final String NEWEST = RELEASES.get(RELEASES.size() - 1);
+    public static final String NEWEST = RELEASES.getLast();
 
     private ReleaseCompatibility() {}
 

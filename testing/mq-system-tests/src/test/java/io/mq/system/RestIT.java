@@ -145,7 +145,7 @@ class RestIT {
                         .credit(10_000, 20)
                         .build())) {
             for (int n = 0; n < 6000; n++) {
-                var unused = producer.send(Message.of("m").withHeader("n", Integer.toString(n)));
+                var _ = producer.send(Message.of("m").withHeader("n", Integer.toString(n)));
             }
             producer.flush();
 

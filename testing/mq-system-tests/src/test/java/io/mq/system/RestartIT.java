@@ -120,7 +120,7 @@ class RestartIT extends TransactionRecoveryTests {
     }
 
     private static void publish(TestClient client, int partition, String payload) {
-        var unused = client.calls()
+        var _ = client.calls()
                 .publish(PublishRequest.newBuilder()
                         .setTopic("t")
                         .setPartition(partition)

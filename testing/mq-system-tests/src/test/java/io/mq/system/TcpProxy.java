@@ -36,7 +36,7 @@ public final class TcpProxy implements Closeable {
 
     public TcpProxy(String targetAddress) throws IOException {
         this.targetPort = HostAndPort.fromString(targetAddress).getPort();
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             while (true) {
                 connect(listener.accept());
             }
@@ -83,7 +83,7 @@ public final class TcpProxy implements Closeable {
             InputStream in = from.getInputStream();
             for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
                 if (awaitUnfrozen() == Mode.SLOW) {
-                    Thread.sleep(DELAY.toMillis());
+                    Thread.sleep(DELAY);
                 }
                 to.getOutputStream().write(chunk, 0, count);
             }

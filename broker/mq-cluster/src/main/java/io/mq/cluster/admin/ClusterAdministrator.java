@@ -192,7 +192,7 @@ public final class ClusterAdministrator implements ClusterOperations, ClientPeer
             for (String replica : new TreeSet<>(replicas.values())) {
                 // Notify the removed node, without waiting for a response. If the notification is lost, the node's
                 // RemovalDetector finds out by polling.
-                var unused = connection.peers.ask(nodeId, new NodeRequest.Removed(replica).encoded(), TIMEOUT);
+                var _ = connection.peers.ask(nodeId, new NodeRequest.Removed(replica).encoded(), TIMEOUT);
             }
             return after.description();
         });
@@ -415,7 +415,7 @@ public final class ClusterAdministrator implements ClusterOperations, ClientPeer
 
     private void ask(String nodeId, NodeRequest request, Duration timeout) {
         try {
-            var unused = connection
+            var _ = connection
                     .peers
                     .ask(nodeId, request.encoded(), election.extend(timeout))
                     .join();

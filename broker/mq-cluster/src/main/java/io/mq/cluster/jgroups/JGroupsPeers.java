@@ -145,14 +145,14 @@ public final class JGroupsPeers implements Peers {
     /** Repairs the node information after an introduction was lost, or overtaken by a newer one. */
     private void repeatIntroductions() {
         long millis = INTRODUCTION_INTERVAL.toMillis();
-        var unused = channel.getProtocolStack()
+        var _ = channel.getProtocolStack()
                 .getTransport()
                 .getTimer()
                 .scheduleWithFixedDelay(this::introduceToView, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private void introduceToView() {
-        var unused = introduceTo(view);
+        var _ = introduceTo(view);
     }
 
     private final class Incoming implements Receiver {
@@ -215,7 +215,7 @@ public final class JGroupsPeers implements Peers {
             if (tooOld.put(member, e.node()) == null) {
                 LOG.log(Level.ERROR, e.getMessage());
                 // Every release responds to an empty introduction by logging that the older node must be upgraded.
-                var unused = calls.call(member, new byte[] {INTRODUCTION}, INTRODUCTION_TIMEOUT);
+                var _ = calls.call(member, new byte[] {INTRODUCTION}, INTRODUCTION_TIMEOUT);
                 handler.changed();
             }
         } catch (IOException | IllegalArgumentException e) {

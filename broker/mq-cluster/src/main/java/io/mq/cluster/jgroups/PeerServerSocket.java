@@ -99,7 +99,7 @@ final class PeerServerSocket extends ServerSocket {
                 ready = CompletableFuture.failedFuture(e);
             }
             Outcome outcome = new Outcome(socket, ready);
-            var unused = ready.orTimeout(handshakeTimeout.toMillis(), TimeUnit.MILLISECONDS)
+            var _ = ready.orTimeout(handshakeTimeout.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, failure) -> {
                         if (failure != null || isClosed()) {
                             Util.close(socket);

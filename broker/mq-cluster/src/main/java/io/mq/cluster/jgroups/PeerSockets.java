@@ -62,7 +62,7 @@ final class PeerSockets extends DefaultSocketFactory {
         if (service.equals(OUTGOING) && socket instanceof SSLSocket tls) {
             CompletableFuture<Void> handshake = new CompletableFuture<>();
             tls.addHandshakeCompletedListener(event -> handshake.complete(null));
-            var unused = handshake
+            var _ = handshake
                     .orTimeout(handshakeTimeout.toMillis(), TimeUnit.MILLISECONDS)
                     .exceptionally(timeout -> {
                         if (!tls.isClosed()) {

@@ -83,7 +83,7 @@ public final class PeerTransport extends TCP {
             ExecutorService sender = multicastSenders.computeIfAbsent(
                     to, any -> ClusterThreads.boundedPool("mq-cluster-multicast", 1, QUEUED_MULTICASTS_MAX));
             try {
-                var unused = sender.submit(() -> {
+                var _ = sender.submit(() -> {
                     super.sendUnicasts(List.of(to), copy, 0, length);
                     return null;
                 });
@@ -121,7 +121,7 @@ public final class PeerTransport extends TCP {
             }
         });
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        var unused = closed.orTimeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS).exceptionally(timeout -> {
+        var _ = closed.orTimeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS).exceptionally(timeout -> {
             closing.forEach(connection -> DaemonThreads.named("mq-cluster-abort")
                     .newThread(() -> abort(connection))
                     .start());

@@ -226,7 +226,7 @@ final class LeaderCoordinator {
 
     /** Sends a request to a node without waiting. A failure is only logged. */
     static void ask(Peers peers, NodeInfo node, NodeRequest request, Duration timeout) {
-        var unused = request(peers, node, request, timeout);
+        var _ = request(peers, node, request, timeout);
     }
 
     /** Like {@link #ask}, and returns the outcome. Failures are common during restarts, so they count as routine. */

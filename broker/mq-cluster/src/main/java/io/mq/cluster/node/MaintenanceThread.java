@@ -30,7 +30,7 @@ final class MaintenanceThread implements Executor {
 
     void start(Runnable repeated) {
         step = repeated;
-        var unused = thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void tick() {
@@ -56,7 +56,7 @@ final class MaintenanceThread implements Executor {
     /** Drops the task if the node is stopping. */
     void schedule(Runnable task, Duration delay) {
         try {
-            var unused = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.log(Level.DEBUG, "Skipped a cluster task because the node is stopping", e);
         }

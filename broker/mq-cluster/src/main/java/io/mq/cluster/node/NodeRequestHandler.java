@@ -183,7 +183,7 @@ final class NodeRequestHandler {
                 .filter(peer -> !peer.equals(join.peerId())
                         && ClusterIdentity.nodeOf(peer).equals(nodeId))
                 .findFirst();
-        var unused = membership(join.shard())
+        var _ = membership(join.shard())
                 .add(join.peerId(), join.raftAddress(), lost, replicationFactor)
                 .exceptionally(e -> {
                     LOG.log(Level.DEBUG, "Node {0} was not added: {1}", nodeId, e.getMessage());

@@ -311,7 +311,7 @@ final class ReplicaMaintenance {
         byte[] request = new NodeRequest.Join(shard(), self.peerId(), self.raftAddress()).encoded();
         for (NodeInfo member : members) {
             if (!member.nodeId().equals(self.nodeId())) {
-                var unused = peers.ask(member.nodeId(), request, ASK_TIMEOUT).exceptionally(e -> {
+                var _ = peers.ask(member.nodeId(), request, ASK_TIMEOUT).exceptionally(e -> {
                     LOG.log(Level.DEBUG, "This replica has not been added yet: {0}", e.getMessage());
                     return null;
                 });

@@ -55,7 +55,7 @@ final class ShardCount {
         long polls = DISCOVERY_TIMEOUT.dividedBy(POLL_INTERVAL);
         try {
             for (int i = 0; i < polls && !isConclusive(peers.present(), config); i++) {
-                Thread.sleep(POLL_INTERVAL.toMillis());
+                Thread.sleep(POLL_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -77,25 +77,19 @@ final class RequestCodec {
 
     @SuppressWarnings("unchecked") // Requests have only one type of Optional, and one type of Map.
     private static void write(Object value, DataOutput out) throws IOException {
-        if (value instanceof String text) {
-            out.writeUTF(text);
-        } else if (value instanceof Optional) {
-            out.writeUTF(((Optional<String>) value).orElse(""));
-        } else if (value instanceof Boolean flag) {
-            out.writeBoolean(flag);
-        } else if (value instanceof Integer number) {
-            out.writeInt(number);
-        } else if (value instanceof Long number) {
-            out.writeLong(number);
-        } else if (value instanceof PartitionId log) {
-            out.writeInt(log.topicId());
-            out.writeInt(log.partition());
-        } else if (value instanceof PruneRequest request) {
-            out.write(request.encoded());
-        } else if (value instanceof Map) {
-            writeSpans((Map<String, List<TermSpan>>) value, out);
-        } else {
-            out.write((byte[]) value);
+        switch (value) {
+            case String text -> out.writeUTF(text);
+            case Optional<?> _ -> out.writeUTF(((Optional<String>) value).orElse(""));
+            case Boolean flag -> out.writeBoolean(flag);
+            case Integer number -> out.writeInt(number);
+            case Long number -> out.writeLong(number);
+            case PartitionId log -> {
+                out.writeInt(log.topicId());
+                out.writeInt(log.partition());
+            }
+            case PruneRequest request -> out.write(request.encoded());
+            case Map<?, ?> _ -> writeSpans((Map<String, List<TermSpan>>) value, out);
+            default -> out.write((byte[]) value);
         }
     }
 

@@ -106,16 +106,16 @@ public final class VoterPlacement {
     private Optional<String> observerToPromote(ShardVoters shard, Set<String> voters) {
         return shard.observers().stream()
                 .filter(eligible::contains)
-                .min(Comparator.comparing((String node) -> zones.neighbours(node, voters))
-                        .thenComparing(this::load));
+                .min(Comparator.comparingLong((String node) -> zones.neighbours(node, voters))
+                        .thenComparingInt(this::load));
     }
 
     /** Chooses the voter to demote. Prefers an absent node, then the zone with the most voters, then the highest load. */
     private Optional<String> voterToDemote(ShardVoters shard) {
         return demotable(shard).stream()
                 .min(Comparator.comparing((String node) -> present.contains(node))
-                        .thenComparing(node -> -zones.neighbours(node, shard.voters()))
-                        .thenComparing(node -> -load(node)));
+                        .thenComparingLong(node -> -zones.neighbours(node, shard.voters()))
+                        .thenComparingInt(node -> -load(node)));
     }
 
     /** Returns the voters that may be demoted, which is all except the leader. */

@@ -135,7 +135,7 @@ record LogFiles(Disk disk) {
     /** Returns how many segments, counted from the oldest, are obsolete. */
     private int countObsolete(List<Segment> segments, TermIndex checkpoint) throws IOException {
         long index = checkpoint.getIndex();
-        if (segments.isEmpty() || lastIndex(segments.get(segments.size() - 1)) < index) {
+        if (segments.isEmpty() || lastIndex(segments.getLast()) < index) {
             return segments.size();
         }
         int start = segments.size() - 1;

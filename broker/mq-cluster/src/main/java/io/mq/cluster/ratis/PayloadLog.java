@@ -85,7 +85,7 @@ final class PayloadLog {
     private record PayloadFile(Path path, long salt, boolean existedAtStartup, List<PayloadRecord> records) {
 
         long end() {
-            return records.isEmpty() ? 0 : records.get(records.size() - 1).end();
+            return records.isEmpty() ? 0 : records.getLast().end();
         }
 
         boolean isBefore(long index) {

@@ -51,7 +51,7 @@ public record RatisConnections(RatisNode node, String shard) {
                 .setCallId(call)
                 .setType(RaftClientRequest.readRequestType())
                 .build();
-        var unused = server.getServerRpc()
+        var _ = server.getServerRpc()
                 .async()
                 .readIndexAsync(ReadIndexRequestProto.newBuilder()
                         .setServerRequest(node.request(shard, server.getId().toString(), other, call))

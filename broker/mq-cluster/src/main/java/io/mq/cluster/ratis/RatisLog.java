@@ -170,7 +170,7 @@ final class RatisLog implements RaftLog {
             return;
         }
         ByteBuffer entry = proposed.proposal().entry();
-        var unused = route.orElseThrow()
+        var _ = route.orElseThrow()
                 .propose(leader, ForwardedProposal.encode(shard, self, call, entry))
                 .whenComplete((answer, failure) -> answered(call, answer, failure));
     }
@@ -188,7 +188,7 @@ final class RatisLog implements RaftLog {
     }
 
     private void proposeLocally(ProposalMessage proposed) {
-        var unused = node.submit(shard, self, calls.getAndIncrement(), proposed)
+        var _ = node.submit(shard, self, calls.getAndIncrement(), proposed)
                 .whenComplete((reply, thrown) -> proposed.end(reply, thrown));
     }
 
@@ -215,7 +215,7 @@ final class RatisLog implements RaftLog {
             purgeKeptBeforeOpening(division, checkpoint.purgeableIndex());
             // Ratis rejects this request while the log is opening or closing, or a snapshot is being installed. A
             // rejection can be ignored, because the next checkpoint sends the request again.
-            var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+            var _ = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                             node.client(), server.getId(), node.group(shard), node.nextCall(), SNAPSHOT_MILLIS_MAX, 1))
                     .thenCompose(reply -> contents.releasePurged(current.toPath(), through.index() + 1, last));
         } catch (IOException | IllegalStateException e) {
@@ -229,7 +229,7 @@ final class RatisLog implements RaftLog {
      */
     private static void purgeKeptBeforeOpening(Division division, long index) {
         if (division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING) {
-            var unused = division.getRaftLog()
+            var _ = division.getRaftLog()
                     .purge(Math.min(index, division.getInfo().getLastAppliedIndex()));
         }
     }

@@ -370,7 +370,7 @@ public final class RatisNode implements Closeable {
             server().getServerRpc()
                     .handleException(RaftPeerId.valueOf(peerId), new IOException("the connection is obsolete"), true);
         } finally {
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
         }
     }
 

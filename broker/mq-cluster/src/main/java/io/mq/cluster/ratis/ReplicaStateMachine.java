@@ -421,8 +421,7 @@ final class ReplicaStateMachine extends BaseStateMachine
     @Override
     public void onUnreadable(long index, Throwable cause) {
         var log = division().getRaftLog();
-        var unused =
-                log.purge(checkpoint.takeWholeSnapshot(getLastAppliedTermIndex().getIndex(), metadata::termOf));
+        var _ = log.purge(checkpoint.takeWholeSnapshot(getLastAppliedTermIndex().getIndex(), metadata::termOf));
         if (index < log.getStartIndex()) {
             LOG.log(Level.WARNING, "Unreadable Raft log entries were purged after a checkpoint; check the disk", cause);
         } else {

@@ -176,7 +176,7 @@ public final class ShardMembership {
                                 .formatted(replica.shard())));
             }
             if (FAILED_AT_ONCE.matcher(failure.toString()).find()) {
-                var unused = requestTransfer(null);
+                var _ = requestTransfer(null);
             }
             return isTimeout(failure)
                     ? CompletableFuture.runAsync(() -> awaitElection(peerId, failure), NEW_THREAD)
@@ -240,7 +240,7 @@ public final class ShardMembership {
         LogEnd end = status.end();
         // An empty log ends at index -1, which Ratis rejects in this request. Send term 0 and index 0 instead.
         TermIndex last = TermIndex.valueOf(end.term(), Math.max(0, end.index()));
-        var unused = GuardedServer.of(server)
+        var _ = GuardedServer.of(server)
                 .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                         .setServerRequest(node.request(replica.shard(), formerLeader, server.getId(), node.nextCall()))
                         .setLeaderLastEntry(last.toProto())

@@ -188,7 +188,7 @@ public final class AppendSequencer {
                 if (accepted.isEmpty()) {
                     CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
                     committingHeartbeats.incrementAndGet();
-                    var unused = reply.whenComplete((done, failure) -> committingHeartbeats.decrementAndGet());
+                    var _ = reply.whenComplete((done, failure) -> committingHeartbeats.decrementAndGet());
                     return reply;
                 }
             } finally {
@@ -242,7 +242,7 @@ public final class AppendSequencer {
                     if (System.nanoTime() - start > REQUEST_WAIT_NANOS) {
                         throw new IOException(refusal);
                     }
-                    var unused = appendFinished.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                    var _ = appendFinished.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 }
                 return action.get();
             } finally {
@@ -351,7 +351,7 @@ public final class AppendSequencer {
 
     private void finishWhenAnswered(Append append, CompletableFuture<AppendEntriesReplyProto> answer) {
         boolean hasFailedAtOnce = answer.isCompletedExceptionally();
-        var unused = answer.whenComplete((reply, failure) -> {
+        var _ = answer.whenComplete((reply, failure) -> {
             if (failure == null) {
                 replyWhenFlushed(append, reply);
                 return;

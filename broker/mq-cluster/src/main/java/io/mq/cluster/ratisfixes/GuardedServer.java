@@ -126,17 +126,13 @@ public final class GuardedServer {
 
     /** Returns the header of a replica-to-replica request, or empty for any other argument. */
     private static Optional<RaftRpcRequestProto> header(Object argument) {
-        if (argument instanceof AppendEntriesRequestProto request) {
-            return Optional.of(request.getServerRequest());
-        } else if (argument instanceof RequestVoteRequestProto request) {
-            return Optional.of(request.getServerRequest());
-        } else if (argument instanceof InstallSnapshotRequestProto request) {
-            return Optional.of(request.getServerRequest());
-        } else if (argument instanceof StartLeaderElectionRequestProto request) {
-            return Optional.of(request.getServerRequest());
-        } else if (argument instanceof ReadIndexRequestProto request) {
-            return Optional.of(request.getServerRequest());
-        }
-        return Optional.empty();
+        return switch (argument) {
+            case AppendEntriesRequestProto request -> Optional.of(request.getServerRequest());
+            case RequestVoteRequestProto request -> Optional.of(request.getServerRequest());
+            case InstallSnapshotRequestProto request -> Optional.of(request.getServerRequest());
+            case StartLeaderElectionRequestProto request -> Optional.of(request.getServerRequest());
+            case ReadIndexRequestProto request -> Optional.of(request.getServerRequest());
+            case null, default -> Optional.empty();
+        };
     }
 }

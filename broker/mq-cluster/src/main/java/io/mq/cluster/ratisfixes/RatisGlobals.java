@@ -42,7 +42,7 @@ public final class RatisGlobals {
         ExitUtils.disableSystemExit();
         Thread.setDefaultUncaughtExceptionHandler(handler);
         if (System.getProperty(CACHE_PROPERTY) == null) {
-            var unused = new GrpcFactory(new Parameters());
+            var _ = new GrpcFactory(new Parameters());
             System.clearProperty(CACHE_PROPERTY);
         }
         isInitialized = true;
@@ -57,7 +57,7 @@ public final class RatisGlobals {
             Object holder = read(SharedResourceHolder.class, "holder", null);
             synchronized (holder) {
                 for (Object resource : instances(holder).keySet()) {
-                    var unused = SharedResourceHolder.get((SharedResourceHolder.Resource<?>) resource);
+                    var _ = SharedResourceHolder.get((SharedResourceHolder.Resource<?>) resource);
                 }
             }
         }
@@ -88,7 +88,7 @@ public final class RatisGlobals {
                 stopped.countDown();
             }
         }
-        var unused = Uninterruptibles.awaitUninterruptibly(stopped, STOP_SECONDS, TimeUnit.SECONDS);
+        var _ = Uninterruptibles.awaitUninterruptibly(stopped, STOP_SECONDS, TimeUnit.SECONDS);
         timers.forEach(Timer::cancel);
     }
 
@@ -102,7 +102,7 @@ public final class RatisGlobals {
                 loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS);
             } else {
                 pool.shutdownNow();
-                var unused = Uninterruptibles.awaitTerminationUninterruptibly(pool, 1, TimeUnit.SECONDS);
+                var _ = Uninterruptibles.awaitTerminationUninterruptibly(pool, 1, TimeUnit.SECONDS);
             }
         }
     }

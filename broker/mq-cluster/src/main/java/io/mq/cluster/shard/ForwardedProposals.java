@@ -75,7 +75,7 @@ public final class ForwardedProposals implements Closeable {
         if (!hasSpace.getAsBoolean() && proposal.carriesMessages()) {
             answer.accept(ProposalOutcome.DISK_FULL);
         } else {
-            var unused = node.append(proposal).thenAccept(answer);
+            var _ = node.append(proposal).thenAccept(answer);
         }
     }
 

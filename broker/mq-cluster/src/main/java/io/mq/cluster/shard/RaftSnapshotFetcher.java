@@ -212,7 +212,7 @@ public final class RaftSnapshotFetcher {
             return position;
         } finally {
             NodeRequest close = new NodeRequest.CloseSnapshot(shard, offer.snapshot(), hasFailed);
-            var unused = peers.get().ask(nodeId, close.encoded(), READ_TIMEOUT);
+            var _ = peers.get().ask(nodeId, close.encoded(), READ_TIMEOUT);
         }
     }
 
@@ -293,7 +293,7 @@ public final class RaftSnapshotFetcher {
             keptOpenNanos = now;
             // A repeated read at offset 0 would report damage.
             NodeRequest read = new NodeRequest.ReadSnapshot(shard, offer.snapshot(), 0, 1, 1);
-            var unused = peers.get().ask(nodeId, read.encoded(), READ_TIMEOUT);
+            var _ = peers.get().ask(nodeId, read.encoded(), READ_TIMEOUT);
         }
     }
 

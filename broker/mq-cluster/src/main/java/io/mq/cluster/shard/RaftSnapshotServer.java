@@ -58,7 +58,7 @@ public final class RaftSnapshotServer implements Closeable {
     /** Opens a snapshot for another node. Takes a new checkpoint first if there is enough disk space. */
     public RaftSnapshotOffer serve() throws IOException {
         Map<String, List<DamagedOffsets>> damaged = unrepairable();
-        var unused = data.checkpoint();
+        var _ = data.checkpoint();
         OutgoingSnapshot snapshot = data.checkpointer().openSnapshot();
         served.put(snapshot.number(), new ServedSnapshot(snapshot, nanoClock.getAsLong()));
         return new RaftSnapshotOffer(snapshot.number(), snapshot.pieces(), damaged);
@@ -99,7 +99,7 @@ public final class RaftSnapshotServer implements Closeable {
         if (request.piece() < 0 || request.piece() >= found.snapshot.pieces().size()) {
             throw new IOException("snapshot %d has no piece %d".formatted(request.snapshot(), request.piece()));
         }
-        ByteBuffer bytes = ByteBuffer.allocate(Math.max(0, Math.min(request.bytesMax(), BYTES_MAX)));
+        ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(request.bytesMax(), 0, BYTES_MAX));
         String name = found.snapshot.pieces().get(request.piece()).name();
         if (request.offset() == 0 && !found.begunPieces.add(request.piece())) {
             // A receiver starts a piece again only if the piece has failed its verification.

@@ -251,7 +251,7 @@ class JGroupsPeersTest {
         Peers first = connectTwo();
         for (String node : List.of("n0", "n1")) {
             for (int i = 0; i < 10; i++) {
-                var unused = first.ask(node, "disk".getBytes(StandardCharsets.UTF_8), SOON);
+                var _ = first.ask(node, "disk".getBytes(StandardCharsets.UTF_8), SOON);
             }
             assertThat(first.ask(node, "state".getBytes(StandardCharsets.UTF_8), SOON))
                     .succeedsWithin(SOON);
@@ -356,7 +356,7 @@ class JGroupsPeersTest {
             awaitNodes(first, "n0", "n1");
             List<Address> members = coordinator.getView().getMembers();
             Protocol membership = coordinator.getProtocolStack().findProtocol(GMS.class);
-            membership.up(new Event(Event.SUSPECT, List.of(members.get(members.size() - 1))));
+            membership.up(new Event(Event.SUSPECT, List.of(members.getLast())));
             awaitNodes(first, "n0");
             assertThat(first.propose("n1", new byte[7]))
                     .succeedsWithin(SOON)

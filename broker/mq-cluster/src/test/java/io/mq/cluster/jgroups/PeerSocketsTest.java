@@ -122,7 +122,7 @@ class PeerSocketsTest {
         connectSilently(server);
 
         TcpServer other = server(sockets);
-        var unused = thread.submit(() -> other.getConnection(server.localAddress()));
+        var _ = thread.submit(() -> other.getConnection(server.localAddress()));
 
         assertThat(accepted.thenApply(Connection::peerAddress))
                 .succeedsWithin(SOON)

@@ -111,11 +111,11 @@ class FailedApplyTest {
         try {
             for (String text : List.of("first", "second")) {
                 long committed = log.getLastCommittedIndex();
-                var unused = leader.journal().submit(command(text));
+                var _ = leader.journal().submit(command(text));
                 await().atMost(SOON).until(() -> log.getLastCommittedIndex() > committed);
             }
             leader.gate().refuseNextWrite();
-            var unused = leader.journal().submit(command("unwritten"));
+            var _ = leader.journal().submit(command("unwritten"));
             await().atMost(SOON).until(() -> !log.isOpened());
 
             new Thread(closed).start();

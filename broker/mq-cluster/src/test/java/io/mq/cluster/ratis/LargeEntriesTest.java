@@ -82,7 +82,7 @@ class LargeEntriesTest {
         int offset = 0;
         do {
             chunks.add(entries.withChunk(placeholder, offset));
-            offset = entries.nextOffset(chunks.get(chunks.size() - 1));
+            offset = entries.nextOffset(chunks.getLast());
         } while (offset > 0);
         return chunks;
     }

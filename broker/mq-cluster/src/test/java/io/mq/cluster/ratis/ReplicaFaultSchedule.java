@@ -241,7 +241,7 @@ final class ReplicaFaultSchedule {
     private void handOver(String from, String to) {
         for (Replica each : running(from)) {
             try {
-                var unused = each.membership().transfer(to);
+                var _ = each.membership().transfer(to);
                 logStep("hand over from %s to %s", from, to);
             } catch (IOException e) {
                 logStep("%s is ending and hands over nothing", from);
@@ -277,7 +277,7 @@ final class ReplicaFaultSchedule {
             String remembered = RecordingStateMachine.abbreviate(text);
             // The ledger checks the order of each producer's commands. Large commands have no defined order, so record
             // each under its own producer name.
-            var unused = each.journal().submit(command(text)).thenRun(() -> ledger.acknowledge(remembered, remembered));
+            var _ = each.journal().submit(command(text)).thenRun(() -> ledger.acknowledge(remembered, remembered));
         }
     }
 

@@ -492,8 +492,8 @@ final class ReplicaGroup implements Closeable {
         await().atMost(SOON)
                 .until(() -> running.values().stream()
                         .map(each -> each.machine().applied())
-                        .allMatch(applied -> !applied.isEmpty()
-                                && applied.get(applied.size() - 1).equals(last)));
+                        .allMatch(applied ->
+                                !applied.isEmpty() && applied.getLast().equals(last)));
     }
 
     /** Stops all members in parallel, because each takes a second or more to stop its threads. */

@@ -67,7 +67,7 @@ class UnreadableSegmentTest {
     private void addReplicaUntil(BooleanSupplier condition) throws IOException {
         group.start("new", LogPosition.START, fetch).shard().createEmpty();
         await().atMost(SOON).until(() -> {
-            var unused = leader.membership().add("new", group.address("new"), Optional.empty(), 2);
+            var _ = leader.membership().add("new", group.address("new"), Optional.empty(), 2);
             return condition.getAsBoolean();
         });
     }

@@ -173,7 +173,7 @@ class AppendSequencerTest {
 
     @Test
     void noAppendReachesRatisAfterAFailedWrite() throws IOException {
-        var unused = append(3, 4);
+        var _ = append(3, 4);
         CompletableFuture<AppendEntriesReplyProto> waiting = append(1, 3);
 
         passed.get(0).completeExceptionally(new IOException("No space left on device"));
@@ -284,7 +284,7 @@ class AppendSequencerTest {
 
     private void appendUnchecked(int index) {
         try {
-            var unused = append(index, index);
+            var _ = append(index, index);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

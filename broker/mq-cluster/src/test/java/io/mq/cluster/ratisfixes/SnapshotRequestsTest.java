@@ -71,7 +71,7 @@ class SnapshotRequestsTest {
         request.getNotificationBuilder().getFirstAvailableTermIndexBuilder().setIndex(firstIndex);
         request.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(CONFIGURATION_INDEX);
         requests.install(mock(RaftServer.class), mock(Division.class), mock(ReplicationHooks.class), request.build());
-        return passed.get(passed.size() - 1);
+        return passed.getLast();
     }
 
     private boolean adoptsConfiguration() throws IOException {
@@ -92,7 +92,7 @@ class SnapshotRequestsTest {
 
     @Test
     void configurationIsNotAdoptedWhileTheApplyThreadMayWriteOne() throws IOException {
-        var unused = appends.append(
+        var _ = appends.append(
                 mock(RaftServer.class), mock(Division.class), AppendEntriesRequestProto.getDefaultInstance());
         assertThatIOException().isThrownBy(this::adoptsConfiguration);
         committed = 10;

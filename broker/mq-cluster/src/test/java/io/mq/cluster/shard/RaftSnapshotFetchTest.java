@@ -169,7 +169,7 @@ class RaftSnapshotFetchTest {
     /** Returns whether a snapshot has been installed. */
     private boolean fetch(int segmentReads) {
         segmentReadsLeft = segmentReads;
-        var unused = fetcher.fetch("n1", receiver.member.replica(), Runnable::run);
+        var _ = fetcher.fetch("n1", receiver.member.replica(), Runnable::run);
         return fetcher.installed() > 0;
     }
 

@@ -24,7 +24,7 @@ class RaftSnapshotFetcherTest {
     void fetchIsPendingFromQueuingUntilFailure() {
         List<Runnable> waiting = new ArrayList<>();
 
-        var unused = fetcher.fetch("n1", null, waiting::add);
+        var _ = fetcher.fetch("n1", null, waiting::add);
         assertThat(fetcher.isFetching()).isTrue();
 
         waiting.forEach(Runnable::run);

@@ -41,7 +41,7 @@ public final class Passwords {
      * takes for an existing user.
      */
     public static void checkDummyHash(char[] password) {
-        boolean unused = matches(password, DUMMY_HASH);
+        var _ = matches(password, DUMMY_HASH);
     }
 
     /** Normalizes to Unicode NFC, because keyboards encode the same accented letter in different ways. */

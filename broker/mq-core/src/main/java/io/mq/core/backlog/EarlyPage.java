@@ -39,7 +39,7 @@ sealed interface EarlyPage {
     /** One bit for each of {@link #OFFSETS} offsets. Stored as up to 512 bytes. */
     record Bitmap(long start, BitSet bits) implements EarlyPage {
         private int bitOf(long offset) {
-            return (int) Math.max(0, Math.min(OFFSETS, offset - start));
+            return Math.clamp(offset - start, 0, OFFSETS);
         }
 
         @Override

@@ -52,7 +52,7 @@ public final class LeaseTimes {
         extendedAt = Math.max(now, resumedAt);
         slots.from(Status.LEASED, 0).forEach(slot -> {
             Lease lease = slot.hold.lease();
-            long end = end(lease, resumedAt, Math.max(GRACE_MILLIS_MIN, Math.min(lease.millis(), GRACE_MILLIS_MAX)));
+            long end = end(lease, resumedAt, Math.clamp(lease.millis(), GRACE_MILLIS_MIN, GRACE_MILLIS_MAX));
             if (slot.hold.extensions() < EXTENSIONS_MAX && end - slot.time >= EXTENSION_MILLIS_MIN) {
                 change(slot, end, slot.hold.extensions() + 1);
             }

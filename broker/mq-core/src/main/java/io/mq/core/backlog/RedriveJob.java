@@ -174,7 +174,7 @@ final class RedriveJob {
                 .filter(Slot::isSelected)
                 .limit(Math.min(allowance, selected))
                 .toList();
-        floor = taken.isEmpty() ? floor : taken.get(taken.size() - 1).offset;
+        floor = taken.isEmpty() ? floor : taken.getLast().offset;
         usedUntilNanos = now * NANOS_PER_MILLI - unusedNanos(now) % intervalNanos;
         redriven += taken.size();
         return taken;

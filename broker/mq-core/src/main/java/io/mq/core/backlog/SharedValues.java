@@ -49,6 +49,7 @@ final class SharedValues<T> {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Only the same instance may be shared.
     private Use<T> useOf(T value) {
         if (recent == null || recent.value != value) {
             recent = uses.get(value);

@@ -138,6 +138,6 @@ final class ManifestCodec {
     }
 
     private static <T> T last(List<T> list) {
-        return list.get(list.size() - 1);
+        return list.getLast();
     }
 }

@@ -65,7 +65,7 @@ final class PacedBarrier {
             isBusy = result != null;
         }
         if (result != null) {
-            var unused = CompletableFuture.completedFuture(null)
+            var _ = CompletableFuture.completedFuture(null)
                     .thenCompose(started -> barrier.get())
                     .whenComplete((done, failure) -> {
                         afterPause.execute(this::startNext);

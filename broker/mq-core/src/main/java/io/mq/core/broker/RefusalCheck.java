@@ -55,6 +55,7 @@ public final class RefusalCheck {
     }
 
     /** Returns false for a single node that has finished starting, because its state is always current. */
+    @SuppressWarnings("ReferenceEquality") // ALONE is a sentinel.
     public boolean mayBeBehind() {
         return catalog.leadership() != Leadership.ALONE || !initialState.isDone();
     }

@@ -118,7 +118,7 @@ public final class OutgoingSnapshot implements Closeable {
         for (SegmentFile segment : SegmentFile.of(disk, directory, state)) {
             add(relative(topics, segment.file()), segment.file(), segment.bytes());
             if (disk.exists(segment.file())) {
-                log.files.put(NumberedFile.numberOf(segment.file()), pieces.get(pieces.size() - 1));
+                log.files.put(NumberedFile.numberOf(segment.file()), pieces.getLast());
             }
         }
         logs.add(log);

@@ -90,7 +90,7 @@ public final class BatchCutter {
         long next = fromOffset;
         for (RecordBatch batch : decrypted.batches()) {
             if (!applyFilter(batch, next)) {
-                next = Math.max(next, kept.get(kept.size() - 1).nextOffset());
+                next = Math.max(next, kept.getLast().nextOffset());
                 break;
             }
             next = batch.nextOffset();

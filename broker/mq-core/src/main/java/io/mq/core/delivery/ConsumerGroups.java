@@ -180,7 +180,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
 
     @Override
     public void assign(ConsumerGroup group, Grant grant, long after) {
-        var unused = assigner.assign(group.name(), group.topic(), grant.partition(), after)
+        var _ = assigner.assign(group.name(), group.topic(), grant.partition(), after)
                 .whenComplete((generation, failure) -> assigned(group, grant, generation, failure));
     }
 
@@ -201,7 +201,7 @@ final class ConsumerGroups implements ConsumerGroup.Guard {
 
     @Override
     public void begin(ConsumerGroup group, StartPosition start) {
-        var unused = starts.begin(group.name(), group.topic(), start, partitions -> begun(group, partitions))
+        var _ = starts.begin(group.name(), group.topic(), start, partitions -> begun(group, partitions))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         startOffsetsFailed(group, failure);

@@ -101,7 +101,7 @@ public final class DeliveryFilter {
      * @param nextOffset the offset that the reader has reached
      */
     public long resumeAt(LogReader reader, LogSlice slice, long nextOffset) {
-        RecordBatch last = slice.batches().get(slice.batches().size() - 1);
+        RecordBatch last = slice.batches().getLast();
         return hasExpired(last) ? Math.max(nextOffset, reader.skipOlderThan(nowMillis - ttlMillis + 1)) : nextOffset;
     }
 }

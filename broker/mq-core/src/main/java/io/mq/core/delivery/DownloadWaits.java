@@ -74,7 +74,7 @@ public final class DownloadWaits {
         }
 
         void follow(CompletableFuture<T> running) {
-            var unused = running.whenComplete((value, failure) -> {
+            var _ = running.whenComplete((value, failure) -> {
                 if (failure == null) {
                     result.complete(value);
                 } else if (Failures.cause(failure) instanceof SegmentNotCachedException miss) {

@@ -178,7 +178,7 @@ final class PartitionReader implements SubscriberAssignment {
     /** Suspends this reader after a cache miss, and runs {@code onResumed} when it should read again. */
     private void awaitDownload(SegmentNotCachedException miss, Runnable onResumed) {
         isDownloading = true;
-        var unused = DownloadWaits.untilNextAttempt(miss).thenRun(() -> {
+        var _ = DownloadWaits.untilNextAttempt(miss).thenRun(() -> {
             isDownloading = false;
             onResumed.run();
         });

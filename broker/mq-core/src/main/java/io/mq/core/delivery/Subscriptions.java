@@ -282,7 +282,7 @@ public final class Subscriptions {
             ReadResult<Long> located = context.readers().of(id, log.get()).locate(start::resolve);
             if (located instanceof ReadResult.Downloading<Long> downloading) {
                 // This reader has no group, so no revocation can overtake the retry.
-                var unused = DownloadWaits.untilNextAttempt(downloading.miss())
+                var _ = DownloadWaits.untilNextAttempt(downloading.miss())
                         .thenRun(() -> assign(subscription, topic, id, start, offsetMax));
                 return null;
             }

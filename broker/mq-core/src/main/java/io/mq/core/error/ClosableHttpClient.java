@@ -33,17 +33,8 @@ public final class ClosableHttpClient implements AutoCloseable {
     @Override
     public void close() {
         HttpClient open = client.getAndSet(null);
-        if (open == null) {
-            return;
-        }
-        try {
-            HttpClient.class.getMethod("shutdownNow").invoke(open);
-        } catch (ReflectiveOperationException e) {
-            // Before Java 21, only an interrupt ends the thread. The client's description ends with its number.
-            String name = open.toString().replaceFirst(".*\\((\\d+)\\)", "HttpClient-$1-SelectorManager");
-            Thread.getAllStackTraces().keySet().stream()
-                    .filter(thread -> thread.getName().equals(name))
-                    .forEach(Thread::interrupt);
+        if (open != null) {
+            open.shutdownNow();
         }
     }
 }

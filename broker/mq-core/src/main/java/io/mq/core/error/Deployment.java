@@ -14,6 +14,7 @@ public final class Deployment {
     private Deployment() {}
 
     /** Returns true if a library's class comes from mq's archive, and false if the server shares its own copy. */
+    @SuppressWarnings("ReferenceEquality") // A class loader is an identity.
     public static boolean contains(Class<?> library) {
         return library.getClassLoader() == Deployment.class.getClassLoader();
     }
@@ -26,7 +27,7 @@ public final class Deployment {
     public static void startTimeoutThread() {
         CountDownLatch started = new CountDownLatch(1);
         CompletableFuture<Void> trigger = new CompletableFuture<>();
-        var unused = trigger.thenRunAsync(
+        var _ = trigger.thenRunAsync(
                 started::countDown, CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run));
         Runnable submit = () -> {
             var unusedToo = trigger.completeAsync(() -> null, ForkJoinPool.commonPool());

@@ -43,12 +43,11 @@ final class FieldPath {
     private FieldPath addChild(Matcher step) {
         String index = step.group("index");
         if (index != null) {
-            return elements.computeIfAbsent(
-                    index.equals("*") ? EACH : Integer.parseInt(index), unused -> new FieldPath());
+            return elements.computeIfAbsent(index.equals("*") ? EACH : Integer.parseInt(index), _ -> new FieldPath());
         }
         String quoted = step.group("quoted");
         return members.computeIfAbsent(
-                quoted == null ? step.group("plain") : quoted.replace("\"\"", "\""), unused -> new FieldPath());
+                quoted == null ? step.group("plain") : quoted.replace("\"\"", "\""), _ -> new FieldPath());
     }
 
     /** Returns the child for a member of an object, or null. */

@@ -45,7 +45,7 @@ final class LikePattern {
         boolean escaped = false;
         for (int character : characters) {
             if (escaped || (character != escape && character != '%' && character != '_')) {
-                set(literals.computeIfAbsent(character, unused -> new long[words]), ++bit);
+                set(literals.computeIfAbsent(character, _ -> new long[words]), ++bit);
                 escaped = false;
             } else if (character == escape) {
                 escaped = true;

@@ -102,7 +102,7 @@ final class Parser {
         List<Expression> parts = new ArrayList<>(List.of(require(ValueType.CONDITION, first)));
         for (int cost = tokens.cost(); tokens.tryTake(operator); cost = tokens.cost()) {
             Expression part = require(ValueType.CONDITION, operand.get());
-            if (isOr && parts.get(parts.size() - 1) instanceof Equalities chain && chain.tryAdd(part)) {
+            if (isOr && parts.getLast() instanceof Equalities chain && chain.tryAdd(part)) {
                 tokens.resetCost(cost);
             } else {
                 parts.add(part);

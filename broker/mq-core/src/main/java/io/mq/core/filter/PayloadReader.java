@@ -108,8 +108,9 @@ final class PayloadReader {
         expect(']');
     }
 
+    @SuppressWarnings("ReferenceEquality") // OPAQUE is a sentinel.
     private void keep(FieldPath path, int start) {
-        List<Object> kept = values.computeIfAbsent(path, unused -> new ArrayList<>());
+        List<Object> kept = values.computeIfAbsent(path, _ -> new ArrayList<>());
         if (!path.hasWildcard()) {
             // Of members with the same name, the last one counts.
             kept.clear();
@@ -117,7 +118,7 @@ final class PayloadReader {
         int first = byteAt(start);
         int bytes = at - start + VALUE_OVERHEAD_BYTES;
         if (first == '{' || first == '[' || bytes > bytesLeft) {
-            if (kept.isEmpty() || kept.get(kept.size() - 1) != Values.OPAQUE) {
+            if (kept.isEmpty() || kept.getLast() != Values.OPAQUE) {
                 kept.add(Values.OPAQUE);
             }
             return;

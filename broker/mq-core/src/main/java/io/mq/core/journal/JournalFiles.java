@@ -98,7 +98,7 @@ final class JournalFiles implements Closeable {
             directory.deleteSpares();
         }
         List<Path> old = JournalDirectory.journalFiles(disk, path);
-        long sequence = old.isEmpty() ? 1 : NumberedFile.numberOf(old.get(old.size() - 1)) + 1;
+        long sequence = old.isEmpty() ? 1 : NumberedFile.numberOf(old.getLast()) + 1;
         JournalFile current = directory.prepare(sequence);
         current.append(JournalBlock.mark(current.salt(), nextIndex, JournalBlock.START));
         current.force();

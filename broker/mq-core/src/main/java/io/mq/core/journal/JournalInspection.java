@@ -29,7 +29,7 @@ public final class JournalInspection {
     /** Returns the sequence number of the newest journal file, or 0 if there are no files. */
     public static long newestFile(Disk disk, Path directory) throws IOException {
         List<Path> files = JournalDirectory.journalFiles(disk, directory);
-        return files.isEmpty() ? 0 : NumberedFile.numberOf(files.get(files.size() - 1));
+        return files.isEmpty() ? 0 : NumberedFile.numberOf(files.getLast());
     }
 
     public static List<Report> inspect(Disk disk, Path directory) throws IOException {

@@ -124,7 +124,7 @@ public final class JournalReplay {
                     "the journal continues after this end mark, but the next file is missing");
         }
         if (appliedIndex > 0 && reachedIndex <= appliedIndex) {
-            Path last = files.isEmpty() ? directory : files.get(files.size() - 1);
+            Path last = files.isEmpty() ? directory : files.getLast();
             throw new CorruptFileException(
                     last,
                     0,

@@ -192,7 +192,7 @@ public final class RaftJournal extends QueuedJournal {
         isRevealed = stateMachine.reveal();
         if (wasRevealed && !isRevealed) {
             // The disk is full. Queue a no-op to wake the proposer thread, which retries the write.
-            var unused = queue.view(position -> position);
+            var _ = queue.view(position -> position);
         }
     }
 

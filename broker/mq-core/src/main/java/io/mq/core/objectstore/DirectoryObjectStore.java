@@ -63,7 +63,6 @@ final class DirectoryObjectStore implements ObjectStore {
     }
 
     @Override
-    @SuppressWarnings("try") // The resources only clean up.
     public void put(String key, long bytes, Content content) throws IOException {
         Path target = path(key);
         Path temporary = call(this::prepareUpload);

@@ -337,7 +337,7 @@ final class RestoreLoss {
         /** Visits the intact batches of a file, and deletes it. */
         private void consume(Path source, long end, BatchVisitor visitor) throws IOException {
             try {
-                var unused = SegmentSalvage.scan(disk, source, end, (batch, position) -> {
+                var _ = SegmentSalvage.scan(disk, source, end, (batch, position) -> {
                     try {
                         visitor.visit(batch);
                     } catch (IOException e) {

@@ -188,7 +188,6 @@ public final class SnapshotRestore {
         }
     }
 
-    @SuppressWarnings("try") // The lock only needs to be held.
     private void verifyAndWrite(StoredSnapshots snapshots, Mode mode, List<StateImage> images) throws IOException {
         boolean isResumed = StartBlocker.RESTORE.isSet(disk, root);
         if (!isResumed) {

@@ -128,7 +128,7 @@ public final class Queues {
         CompletableFuture<LeasedBatch> answer = new CompletableFuture<>();
         Supplier<CompletableFuture<Topic>> ready = () -> beginGroup(request)
                 .thenCompose(topic -> context.host().nearlyCaughtUp(topic).thenApply(upToDate -> topic));
-        var unused = context.memory()
+        var _ = context.memory()
                 .withSelector(request.selection().selector(), ready)
                 .thenAccept(topic ->
                         dispatchers.add(topic, new Poll(context, request, wanted, validWait, answer), dispatcher -> {}))

@@ -177,7 +177,7 @@ final class BatchCache {
                 && offset < stored.nextOffset()) {
             long records = (long) stored.count() * BACKWARD_BYTES / stored.uncompressedSize();
             LogCursor cursor = new LogCursor(Math.max(stored.baseOffset(), offset - records));
-            var unused = read(
+            var _ = read(
                     partition, log, cursor, PIECE_BYTES, ByteBuffer::allocate, false, batch -> true, batch -> false);
         }
     }

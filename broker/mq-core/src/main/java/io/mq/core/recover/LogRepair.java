@@ -389,8 +389,7 @@ final class LogRepair {
     Result finish(boolean mayShrink) throws IOException {
         long start = storedStart();
         long end = mayShrink ? stored().stream().mapToLong(Range::end).max().orElse(knownEnd) : knownEnd;
-        long localStart =
-                tiered.isEmpty() ? start : tiered.get(tiered.size() - 1).endOffset();
+        long localStart = tiered.isEmpty() ? start : tiered.getLast().endOffset();
         Set<Range> objects = tiered.stream().map(Range::of).collect(Collectors.toSet());
         List<TieredSegment> all = new ArrayList<>(tiered);
         Map<String, Path> uploads = new TreeMap<>();

@@ -105,7 +105,7 @@ final class OverlayDisk implements Disk {
     @Override
     public List<Path> list(Path directory) throws IOException {
         // A directory that cannot be accessed must fail here, because it would otherwise look empty.
-        var unused = disk.status(directory);
+        var _ = disk.status(directory);
         return Stream.concat(disk.list(directory).stream(), createdByParent.getOrDefault(directory, Set.of()).stream())
                 .filter(path -> !deleted.contains(path))
                 .distinct()

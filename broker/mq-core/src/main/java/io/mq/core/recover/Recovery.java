@@ -72,7 +72,6 @@ public final class Recovery {
         new Recovery(context, store, options).run(readers);
     }
 
-    @SuppressWarnings("try") // The lock only needs to be held.
     private void run(Readers readers) throws IOException {
         requireDataDirectory();
         // A dry run must not create the lock file. If that file is missing, no node is running anyway.
@@ -112,7 +111,7 @@ public final class Recovery {
 
     private void requireDataDirectory() throws IOException {
         try {
-            var unused = DataDirectory.nodeId(disk, root);
+            var _ = DataDirectory.nodeId(disk, root);
         } catch (StartupException e) {
             // The node id is replaced anyway, so its file may be damaged or missing.
             if (e.failure() == StartupFailure.NEWER_DATA_FORMAT

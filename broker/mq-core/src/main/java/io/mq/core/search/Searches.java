@@ -288,7 +288,7 @@ public final class Searches {
                     scan.warning()));
         }
         CompletableFuture<Void> pause = new CompletableFuture<>();
-        var unused = tailing.schedule(() -> pause.complete(null), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = tailing.schedule(() -> pause.complete(null), POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         return pause.thenCompose(over -> follow(topic, scan, rest, deadlineNanos));
     }
 

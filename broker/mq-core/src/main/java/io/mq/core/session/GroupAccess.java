@@ -161,7 +161,7 @@ final class GroupAccess {
     void requireAlterable(String group, GroupSettings.Change change, List<String> addedTopics) {
         requireNotPrivate(group, addedTopics);
         if (!authorizer.consumableTopics().coversEveryTopic()) {
-            var unused = requireAlterable(group, change);
+            var _ = requireAlterable(group, change);
         } else if (change.filter().isPresent() && !authorizer.isOperator()) {
             find(group).ifPresent(found -> requireNotPrivate(group, found.topics()));
         }

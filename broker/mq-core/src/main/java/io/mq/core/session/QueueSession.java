@@ -223,7 +223,7 @@ public final class QueueSession {
         CompletableFuture<LeasedBatch> received = session.whileAllowed(
                 check, () -> broker.queues().receive(guarded(request, check), messagesMax, wait), LeasedBatch::release);
         session.clientCall().ifPresent(client -> client.reads(request.topic(), request.group()));
-        var unused = received.thenAccept(leasedBatch -> session.consumed(leasedBatch.count(), leasedBatch.bytes()));
+        var _ = received.thenAccept(leasedBatch -> session.consumed(leasedBatch.count(), leasedBatch.bytes()));
         return received;
     }
 

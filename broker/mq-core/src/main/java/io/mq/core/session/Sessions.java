@@ -241,7 +241,7 @@ public final class Sessions {
         // Complete a separate future, because a dependent stage would wrap each failure in a CompletionException with a
         // costly stack trace.
         CompletableFuture<Session> counted = new CompletableFuture<>();
-        var unused = session.handle((signedIn, failure) -> {
+        var _ = session.handle((signedIn, failure) -> {
             if (failure == null) {
                 return counted.complete(signedIn);
             }

@@ -82,7 +82,7 @@ public final class TransactionSession {
             }
             requireOperator();
             // The audit log records that the decision was accepted, not how it ended.
-            var unused = session.audited(
+            var _ = session.audited(
                     action, "transaction " + xid, describe(scope), () -> CompletableFuture.completedFuture(null));
         });
     }

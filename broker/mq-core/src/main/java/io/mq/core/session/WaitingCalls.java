@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 final class WaitingCalls {
 
     /** The permission check of each pending call, keyed by the future of its response. */
+    @SuppressWarnings("UndefinedEquals") // A future is an identity.
     private final Map<CompletableFuture<?>, Runnable> checks = new ConcurrentHashMap<>();
 
     /**

@@ -87,41 +87,36 @@ public final class AppliedChecksum implements StatePart {
      * differs between JVMs for records and enums.
      */
     void addResult(Object result) {
-        if (result instanceof Appended appended) {
-            resultsHash = mix(resultsHash, appended.baseOffset());
-        } else if (result instanceof Granted granted) {
-            resultsHash = mix(mix(resultsHash, granted.offset()), granted.attempt());
-        } else if (result instanceof TransactionResult transaction) {
-            addResult(transaction.status());
-            transaction.batches().forEach(batch -> addResult(batch.baseOffset()));
-        } else if (result instanceof Optional<?> optional) {
-            addResult(optional.orElse(null));
-        } else if (result instanceof Enum<?> constant) {
-            resultsHash = mix(resultsHash, constant.name().hashCode());
-        } else if (result instanceof List<?> list) {
-            // Tested late, because a failed test for an interface is slow.
-            resultsHash = mix(resultsHash, list.size());
-            for (Object element : list) {
-                addResult(element);
+        switch (result) {
+            case Appended appended -> resultsHash = mix(resultsHash, appended.baseOffset());
+            case Granted granted -> resultsHash = mix(mix(resultsHash, granted.offset()), granted.attempt());
+            case TransactionResult transaction -> {
+                addResult(transaction.status());
+                transaction.batches().forEach(batch -> addResult(batch.baseOffset()));
             }
-        } else {
-            resultsHash = mix(resultsHash, numberOf(result));
+            case Optional<?> optional -> addResult(optional.orElse(null));
+            case Enum<?> constant ->
+                resultsHash = mix(resultsHash, constant.name().hashCode());
+            case List<?> list -> {
+                // Tested late, because a failed test for an interface is slow.
+                resultsHash = mix(resultsHash, list.size());
+                for (Object element : list) {
+                    addResult(element);
+                }
+            }
+            case null, default -> resultsHash = mix(resultsHash, numberOf(result));
         }
     }
 
     private static long numberOf(Object result) {
-        if (result instanceof Number number) {
-            return number.longValue();
-        } else if (result instanceof Boolean flag) {
-            return flag ? 1 : 0;
-        } else if (result instanceof Committed committed) {
-            return committed.offset();
-        } else if (result instanceof Advanced advanced) {
-            return advanced.logStart();
-        } else if (result instanceof CommittedBatch batch) {
-            return batch.baseOffset();
-        }
-        return 0;
+        return switch (result) {
+            case Number number -> number.longValue();
+            case Boolean flag -> flag ? 1 : 0;
+            case Committed committed -> committed.offset();
+            case Advanced advanced -> advanced.logStart();
+            case CommittedBatch batch -> batch.baseOffset();
+            case null, default -> 0;
+        };
     }
 
     void addRejection() {

@@ -40,10 +40,10 @@ final class PendingBatches {
 
     /** Adds the next batch. Its space in the segment must already be reserved. */
     void add(LogSegment segment, RecordBatch batch) {
-        if (bySegment.isEmpty() || bySegment.get(bySegment.size() - 1).segment != segment) {
+        if (bySegment.isEmpty() || bySegment.getLast().segment != segment) {
             bySegment.add(new SegmentBatches(segment));
         }
-        bySegment.get(bySegment.size() - 1).batches.add(batch);
+        bySegment.getLast().batches.add(batch);
     }
 
     List<LogSegment> segments() {

@@ -29,7 +29,7 @@ final class AlignedTask implements Runnable {
     }
 
     void startOn(ScheduledExecutorService scheduler) {
-        var unused = scheduler.scheduleAtFixedRate(this, firstDelayNanos(), intervalNanos, TimeUnit.NANOSECONDS);
+        var _ = scheduler.scheduleAtFixedRate(this, firstDelayNanos(), intervalNanos, TimeUnit.NANOSECONDS);
     }
 
     long firstDelayNanos() {

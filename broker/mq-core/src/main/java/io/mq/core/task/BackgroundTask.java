@@ -113,7 +113,7 @@ public final class BackgroundTask {
     void scan(int partitions, Action action) {
         if (skippedRuns++ >= Math.min(SKIPPED_SCANS_MAX, partitions / PARTITIONS_PER_INTERVAL)) {
             skippedRuns = 0;
-            var unused = run(action);
+            var _ = run(action);
         }
     }
 
@@ -154,7 +154,7 @@ public final class BackgroundTask {
 
     /** Starts asynchronous work on one item and records its outcome. A failure to start is not thrown either. */
     public void start(Object item, Supplier<? extends CompletableFuture<?>> work) {
-        var unused = track(item, () -> work.get().thenAccept(result -> {}));
+        var _ = track(item, () -> work.get().thenAccept(result -> {}));
     }
 
     /** Like {@link #start}, and returns the outcome. */

@@ -28,7 +28,7 @@ public final class CertificateWatch implements Closeable {
     public static CertificateWatch start(NodeTls tls) {
         CertificateWatch watch = new CertificateWatch();
         if (!tls.certificates().isEmpty()) {
-            var unused = watch.thread.scheduleWithFixedDelay(
+            var _ = watch.thread.scheduleWithFixedDelay(
                     () -> tls.certificates().forEach(CertificateWatch::refresh), 0, SECONDS, TimeUnit.SECONDS);
         }
         return watch;

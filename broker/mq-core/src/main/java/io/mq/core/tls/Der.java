@@ -41,7 +41,7 @@ record Der(int tag, byte[] contents, byte[] whole) {
             out.write(length);
             return;
         }
-        int bytes = (Integer.SIZE - Integer.numberOfLeadingZeros(length) + Byte.SIZE - 1) / Byte.SIZE;
+        int bytes = Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(length), Byte.SIZE);
         out.write(LONG_LENGTH | bytes);
         for (int i = bytes - 1; i >= 0; i--) {
             out.write(length >>> (i * Byte.SIZE));

@@ -55,7 +55,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain) {
             others.remove(next.get());
             next = issuer(next.get(), others);
         }
-        requireNoGap(chain.get(chain.size() - 1), others, certificates);
+        requireNoGap(chain.getLast(), others, certificates);
         return new Identity(key, List.copyOf(chain));
     }
 

@@ -131,7 +131,7 @@ class FilteredReadingTest {
             List<Long> sent = offsetsIn(slice.bytes());
             assertThat(slice.fromOffset()).isEqualTo(expected);
             assertThat(sent).hasSize(slice.records()).hasSize(slice.whole().messages());
-            expected = sent.get(sent.size() - 1) + 1;
+            expected = sent.getLast() + 1;
             offsets.addAll(sent);
             return slice.whole();
         }

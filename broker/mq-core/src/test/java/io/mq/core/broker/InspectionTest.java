@@ -103,7 +103,7 @@ class InspectionTest {
     @Test
     void tornTailIsReportedAsHarmless() throws IOException {
         List<Path> logs = files(".log");
-        Path last = logs.get(logs.size() - 1);
+        Path last = logs.getLast();
         Files.write(last, "torn".getBytes(StandardCharsets.UTF_8), java.nio.file.StandardOpenOption.APPEND);
 
         assertThat(inspect(root)).isEqualTo(EXIT_INTACT);

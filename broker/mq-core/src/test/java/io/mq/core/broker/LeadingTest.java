@@ -60,7 +60,7 @@ class LeadingTest {
 
     private Ending join() {
         Ending subscriber = new Ending();
-        var unused = fixture.join("g", "c", "t", subscriber);
+        var _ = fixture.join("g", "c", "t", subscriber);
         return subscriber;
     }
 

@@ -20,7 +20,7 @@ class PacedBarrierTest {
         return new PacedBarrier(
                 () -> {
                     started.add(new CompletableFuture<>());
-                    return started.get(started.size() - 1);
+                    return started.getLast();
                 },
                 pauses::add,
                 timeout);

@@ -202,7 +202,7 @@ class SparseReadingTest {
                 List<Message> read = new ArrayList<>();
                 for (List<Message> page = pages.from(log, start); !page.isEmpty(); ) {
                     read.addAll(page);
-                    page = pages.from(log, page.get(page.size() - 1).offset + 1);
+                    page = pages.from(log, page.getLast().offset + 1);
                 }
                 assertThat(read).as("%s from %d", log.name, start).isEqualTo(log.from(start));
             }

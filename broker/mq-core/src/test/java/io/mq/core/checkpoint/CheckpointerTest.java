@@ -278,7 +278,7 @@ class CheckpointerTest {
                 try (ShardDataFixture recovered =
                         ShardDataFixture.open(after, new InMemoryCheckpointStore(store.load()))) {
                     assertThat(ShardDataFixture.payloads(recovered.log(topic.partition(0))))
-                            .as("messages after a crash before %s", steps.get(steps.size() - 1))
+                            .as("messages after a crash before %s", steps.getLast())
                             .isEqualTo(messages(300));
                     assertThat(recovered.data().state().offsets().find("g", topic.partition(0)))
                             .isPresent();

@@ -162,19 +162,19 @@ public final class Deltas {
         boolean stays = random.nextInt(3) > 0;
         switch (random.nextInt(5)) {
             case 0 -> {
-                var unused = stays ? with(topic) : without(topic);
+                var _ = stays ? with(topic) : without(topic);
             }
             case 1 -> {
-                var unused = stays ? with(partition, new LogState(0, number, 0, number, number)) : without(partition);
+                var _ = stays ? with(partition, new LogState(0, number, 0, number, number)) : without(partition);
             }
             case 2 -> {
-                var unused = stays ? with(offset) : without(offset);
+                var _ = stays ? with(offset) : without(offset);
             }
             case 3 -> {
-                var unused = stays ? with(producer) : without(producer);
+                var _ = stays ? with(producer) : without(producer);
             }
             default -> {
-                var unused = stays ? with(key, new ProducerSequences(number, List.of())) : without(key);
+                var _ = stays ? with(key, new ProducerSequences(number, List.of())) : without(key);
             }
         }
     }

@@ -559,7 +559,7 @@ class RaftSnapshotTest {
     @Test
     void damagedActiveSegmentStaysUntilTheNextAttemptHasFetchedIt() throws IOException {
         miss(1);
-        Path active = receiver.segments().get(receiver.segments().size() - 1);
+        Path active = receiver.segments().getLast();
         receiver.disk.flipBit(active, 8 * 200);
         assertThatIOException().isThrownBy(() -> catchUp(receiver)).isInstanceOf(CorruptFileException.class);
         assertThat(receiver.segments()).contains(active);

@@ -86,6 +86,6 @@ final class FileContent {
     }
 
     private static int pageCount(int size) {
-        return (size + PAGE_BYTES - 1) / PAGE_BYTES;
+        return Math.ceilDiv(size, PAGE_BYTES);
     }
 }

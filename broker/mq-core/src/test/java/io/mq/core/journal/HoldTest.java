@@ -34,7 +34,7 @@ class HoldTest {
     }
 
     private void submit() {
-        var unused = queue.submit(new DeleteGroupCommand("g"), 10);
+        var _ = queue.submit(new DeleteGroupCommand("g"), 10);
     }
 
     private int pollCommands() {
@@ -86,7 +86,7 @@ class HoldTest {
     void heldCommandDoesNotOvertakeAView() {
         queue.committedIn(COMMIT_NANOS);
         holdForCommand(1);
-        var unused = queue.view(position -> position);
+        var _ = queue.view(position -> position);
 
         assertThat(pollCommands()).isZero();
         assertThat(queue.poll()).isInstanceOf(View.class);

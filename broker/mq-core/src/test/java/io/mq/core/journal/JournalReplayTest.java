@@ -73,7 +73,7 @@ class JournalReplayTest {
         try (FileJournal journal = JournalTrace.open(shared, 1)) {
             // The commands are submitted together, so most of them share blocks.
             List.of("a", "b", "c", "d", "e", "f").forEach(text -> {
-                var unused = journal.submit(command(text));
+                var _ = journal.submit(command(text));
             });
         }
         assertThat(replay(shared, 2)).containsExactly("c", "d", "e", "f");
@@ -119,7 +119,7 @@ class JournalReplayTest {
             }
         }
         List<Path> left = trace.files();
-        assertThat(refusal(0)).hasMessageContaining(left.get(left.size() - 1) + "@");
+        assertThat(refusal(0)).hasMessageContaining(left.getLast() + "@");
     }
 
     @Test

@@ -102,17 +102,17 @@ class ReceiptsTest {
                 Runnable::run,
                 new Random(1),
                 true));
-        return opened.get(opened.size() - 1);
+        return opened.getLast();
     }
 
     private Journal openReplica(int level) throws IOException {
         RaftLog.Opener opener = replica -> {
             members.add(raft.join(replica, LogPosition.START));
-            return members.get(members.size() - 1);
+            return members.getLast();
         };
         opened.add(
                 RaftJournal.open(RAFT, LogPosition.START, stateAt(level), JournalListener.NONE, opener, Thread::new));
-        return opened.get(opened.size() - 1);
+        return opened.getLast();
     }
 
     private Collected inFiles(Survival survival) throws IOException {

@@ -90,7 +90,7 @@ public final class RecordingStateMachine implements StateMachine {
 
     /** Returns the index of the last applied command, or 0 if there is none. */
     public synchronized long lastIndex() {
-        return indexes.isEmpty() ? 0 : indexes.get(indexes.size() - 1);
+        return indexes.isEmpty() ? 0 : indexes.getLast();
     }
 
     public boolean isApplying() {

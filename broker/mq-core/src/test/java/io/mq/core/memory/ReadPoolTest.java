@@ -51,7 +51,7 @@ class ReadPoolTest {
 
     @Test
     void admittedTaskIsChargedForALargerBatchWithoutWaiting() {
-        var unused = read(3 << 20, () -> {
+        var _ = read(3 << 20, () -> {
             ReadPool.admit(BATCH_BYTES);
             mayEnd.join();
         });

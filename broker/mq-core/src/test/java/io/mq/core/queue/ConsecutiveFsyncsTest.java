@@ -58,7 +58,7 @@ class ConsecutiveFsyncsTest extends GatedQueueFixture {
                 TOPIC, OptionalInt.of(0), List.of(), Optional.of(batch), Due.NOW, Optional.empty());
         var request = new TransactionRequest(Optional.of(new RequestId(1, 1)), List.of(publish), List.of(), List.of());
         closeGate();
-        var unused = fixture.broker().transactions().transact("user", request);
+        var _ = fixture.broker().transactions().transact("user", request);
 
         assertThat(afterOneFsync(consumer, 0, 2)).containsExactly("a", "b");
     }

@@ -150,7 +150,7 @@ class DamagedMessagesTest extends QueueFixture {
         List<String> received = new CopyOnWriteArrayList<>();
 
         var ended = join(new WorkRequest(TOPIC, GROUP, "w", "test", Optional.empty()), 1, 1, batch -> {
-            var unused = batch.open()
+            var _ = batch.open()
                     .whenComplete((messages, failure) ->
                             received.addAll(failure == null ? texts(messages) : List.of(failure.toString())));
         });

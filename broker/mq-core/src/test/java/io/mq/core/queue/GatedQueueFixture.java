@@ -163,7 +163,7 @@ abstract class GatedQueueFixture extends QueueFixture {
     /** Stops the journal in the fsync of another topic's message. */
     void closeGate() {
         isGated = true;
-        var unused = fixture.broker().publisher().publish(BrokerFixture.request("other", record("busy")));
+        var _ = fixture.broker().publisher().publish(BrokerFixture.request("other", record("busy")));
         await().until(() -> stops.get() == 1);
     }
 
@@ -182,7 +182,7 @@ abstract class GatedQueueFixture extends QueueFixture {
     }
 
     void send(RecordBatch batch) {
-        var unused = fixture.broker().batchPublisher().publish(TOPIC, OptionalInt.of(0), batch, Optional.empty());
+        var _ = fixture.broker().batchPublisher().publish(TOPIC, OptionalInt.of(0), batch, Optional.empty());
         awaitDispatcher();
     }
 
@@ -191,7 +191,7 @@ abstract class GatedQueueFixture extends QueueFixture {
     }
 
     void sendAcks(List<LeasedMessage> messages) {
-        var unused = queues().settle(
+        var _ = queues().settle(
                         TOPIC,
                         GROUP,
                         messages.stream()

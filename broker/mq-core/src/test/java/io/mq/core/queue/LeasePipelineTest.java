@@ -285,7 +285,7 @@ class LeasePipelineTest extends GatedQueueFixture {
 
     private void sendWithSameId(Record record) {
         Optional<DeduplicationId> id = Optional.of(new DeduplicationId(1, 2));
-        var unused = fixture.broker()
+        var _ = fixture.broker()
                 .batchPublisher()
                 .publish(TOPIC, OptionalInt.of(0), RecordBatch.of(List.of(record)), Optional.empty(), Due.NOW, id);
         awaitDispatcher();

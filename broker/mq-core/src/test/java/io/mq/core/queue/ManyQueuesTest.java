@@ -85,6 +85,10 @@ class ManyQueuesTest extends QueueFixture {
 
     @Test
     void allQueuesReadAheadWhileMemoryIsAvailable() {
+        awaitReadAheadOfAllQueues();
+    }
+
+    private void awaitReadAheadOfAllQueues() {
         beginAllGroups();
         publishToEachPartition();
 
@@ -103,7 +107,7 @@ class ManyQueuesTest extends QueueFixture {
 
     @Test
     void passVisitsFewIdleQueuesButEveryOneWhoseDelayHasEnded() {
-        allQueuesReadAheadWhileMemoryIsAvailable();
+        awaitReadAheadOfAllQueues();
         Topic topic = queues().state().requireTopic(WIDE);
         for (String group : GROUPS) {
             queues().settle(
@@ -128,7 +132,7 @@ class ManyQueuesTest extends QueueFixture {
 
     @Test
     void footprintTotalFollowsChangesAndDeletions() {
-        allQueuesReadAheadWhileMemoryIsAvailable();
+        awaitReadAheadOfAllQueues();
         Topic topic = queues().state().requireTopic(WIDE);
         settle(WIDE, "g0", receive(WIDE, "g0", 10), Action.ACK);
 

@@ -122,7 +122,7 @@ class PriorityTest extends QueueFixture {
 
         List<String> all = processAll();
 
-        assertThat(all).hasSize(180 * 60).isSortedAccordingTo(Comparator.comparing(text -> text.charAt(0)));
+        assertThat(all).hasSize(180 * 60).isSortedAccordingTo(Comparator.comparingInt(text -> text.charAt(0)));
         assertThat(all.stream().filter(text -> text.contains("/1/"))).isSorted();
     }
 

@@ -261,7 +261,7 @@ class RefusedCallsTest extends SessionFixture {
     /** Makes the call while a waiting receive takes the only place for a consumer. */
     private DynamicTest withoutConsumers(String name, Supplier<CompletableFuture<?>> call) {
         DynamicTest test = limited("subscriptions-max", 1, Reason.LIMIT_REACHED, () -> {
-            var unused = admin.queues().receive(work("payroll"), 1, Duration.ofSeconds(30));
+            var _ = admin.queues().receive(work("payroll"), 1, Duration.ofSeconds(30));
             await().forever()
                     .until(() -> fixture.broker().queues().dispatchers().count() == 1);
             return call.get();

@@ -502,8 +502,7 @@ class SessionsTest {
     @Test
     void passwordGuessingFloodDoesNotBlockOtherSignIns() {
         for (int i = 0; i < 200; i++) {
-            var unused =
-                    sessions.signIn(new Credentials(Optional.of(basic("alice", "guess" + i)), List.of(), "192.0.2.66"));
+            var _ = sessions.signIn(new Credentials(Optional.of(basic("alice", "guess" + i)), List.of(), "192.0.2.66"));
         }
 
         assertThat(signIn(basic("alice", "secret")).authorizer().caller().name())

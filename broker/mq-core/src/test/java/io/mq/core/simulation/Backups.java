@@ -41,7 +41,7 @@ final class Backups {
         boolean isThorough = world.scenario.chance(30);
         SnapshotJob.Kind kind =
                 world.scenario.chance(40) ? SnapshotJob.Kind.CREATE : world.scenario.oneOf(SnapshotJob.Kind.values());
-        var unused = start(kind, isThorough);
+        var _ = start(kind, isThorough);
     }
 
     /** @param isThorough whether a snapshot is full, or a verification is deep */

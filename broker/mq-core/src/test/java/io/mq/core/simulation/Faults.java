@@ -110,7 +110,7 @@ final class Faults {
             return;
         }
         publishers.publishTo(topic, 3);
-        var unused = backups.start(SnapshotJob.Kind.CREATE, false);
+        var _ = backups.start(SnapshotJob.Kind.CREATE, false);
         world.sleep(500);
         List<Path> saved = Census.segmentFiles(machine.disk());
         publishers.publishTo(topic, 4);

@@ -195,7 +195,7 @@ record LogReaders(World world) {
                 isComplete &= fetched.isPresent();
                 List<Received> page = fetched.orElse(List.of());
                 all.addAll(page);
-                offset = 1 + (page.isEmpty() ? offset : page.get(page.size() - 1).offset);
+                offset = 1 + (page.isEmpty() ? offset : page.getLast().offset);
             }
         }
         return new Replay(all, ends, isComplete);

@@ -268,7 +268,7 @@ final class Machine {
         CompletableFuture<Reply<T>> reply = new CompletableFuture<>();
         scheduler.start(callee, () -> {
             try {
-                var unused = work.call()
+                var _ = work.call()
                         .whenComplete((value, failure) ->
                                 reply.complete(new Reply<>(value, failure == null ? null : Failures.cause(failure))));
             } catch (Exception e) {

@@ -173,7 +173,7 @@ final class RepeatingSchedules {
                     Long.parseLong(message.record().lastHeaderValue("mq.schedule.due"))));
         }
         if (!messages.isEmpty()) {
-            read(partition, messages.get(messages.size() - 1).offset() + 1, stored);
+            read(partition, messages.getLast().offset() + 1, stored);
         }
     }
 }

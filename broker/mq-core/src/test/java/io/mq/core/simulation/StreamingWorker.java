@@ -80,7 +80,7 @@ final class StreamingWorker implements Worker {
         credit -= batch.count();
         isSending = true;
         long takenNanos = world.scheduler.nanos();
-        var unused = batch.open().whenComplete((messages, failure) -> {
+        var _ = batch.open().whenComplete((messages, failure) -> {
             world.scheduler.requireAlive();
             world.machine.rejectBug(failure == null ? null : Failures.cause(failure));
             send(failure == null ? messages : List.of(), takenNanos);

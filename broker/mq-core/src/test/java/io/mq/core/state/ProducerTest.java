@@ -194,7 +194,7 @@ class ProducerTest {
     void refusedBatchChangesNothing() {
         open(ID);
         append(0, 1);
-        var unused = fixture.state().takeDelta(fixture.position());
+        var _ = fixture.state().takeDelta(fixture.position());
         assertRefused(batch(partition, 1, 9, 1), Reason.SEQUENCE_GAP);
         assertRefused(batch(partition, 9, 1, 1), Reason.PRODUCER_FENCED);
         assertThat(fixture.state().takeDelta(fixture.position()).orElseThrow().isEmpty())

@@ -330,8 +330,7 @@ class QueueModelTest {
                         dead,
                         DEAD_LETTERS,
                         RecordBatch.of(Collections.nCopies(dead.size(), Records.record("dead")))));
-                assertThat(commit(deadLetterCommands.get(deadLetterCommands.size() - 1)))
-                        .isTrue();
+                assertThat(commit(deadLetterCommands.getLast())).isTrue();
                 deadLettered += dead.size();
                 assertThat(commit(any(deadLetterCommands)))
                         .as("repeated dead-lettering")

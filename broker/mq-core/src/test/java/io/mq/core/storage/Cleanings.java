@@ -26,7 +26,7 @@ public final class Cleanings {
         List<ClosedSegment> inputs = pass.segments().stream()
                 .filter(segment -> from <= segment.baseOffset() && segment.endOffset() <= toExclusive)
                 .toList();
-        long end = inputs.get(inputs.size() - 1).endOffset();
+        long end = inputs.getLast().endOffset();
         SegmentRewrite rewrite = pass.rewrite(inputs);
         try {
             long[] next = {inputs.get(0).baseOffset()};

@@ -131,7 +131,7 @@ final class SavedMessages {
                         .toList();
                 ends.afterRead();
                 page.stream().filter(message -> message.offset() < toExclusive).forEach(sink::accept);
-                next = page.isEmpty() ? toExclusive : page.get(page.size() - 1).offset() + 1;
+                next = page.isEmpty() ? toExclusive : page.getLast().offset() + 1;
             } catch (CorruptReadException e) {
                 Offsets damaged = e.offsets().orElseThrow(() -> ExitException.failed(e.getMessage()));
                 next = damaged.toExclusive();

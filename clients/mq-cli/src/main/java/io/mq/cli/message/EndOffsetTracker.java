@@ -250,7 +250,7 @@ public final class EndOffsetTracker {
     }
 
     private Json describe(Range range) {
-        var unused = describeTopic();
+        var _ = describeTopic();
         return currentPartitions.get(range.partition);
     }
 

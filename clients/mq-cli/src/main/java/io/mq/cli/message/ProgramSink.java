@@ -145,7 +145,7 @@ public record ProgramSink(Shell shell, String command, boolean isJson) implement
             }
             if (process.exitValue() != 0) {
                 // StopRequest.awaitRequest would mistake the time limit's interrupt for a stop request.
-                Thread.sleep(SIGNAL_LAG.toMillis());
+                Thread.sleep(SIGNAL_LAG);
             }
             return true;
         } catch (InterruptedException e) {

@@ -95,7 +95,9 @@ final class HttpTransport {
             }
             return new Response(
                     response.getCode(),
-                    response.getEntity() == null ? "" : EntityUtils.toString(response.getEntity(), UTF_8));
+                    response.getEntity() == null
+                            ? ""
+                            : EntityUtils.toString(response.getEntity(), UTF_8, Integer.MAX_VALUE));
         } catch (SSLException e) {
             String failure = "the TLS connection to %s failed: %s; ".formatted(server, e.getMessage());
             throw e.getCause() instanceof CertificateException

@@ -94,7 +94,7 @@ final class ProviderClient {
     void revoke(URI endpoint, String clientId, Tokens tokens) {
         Token token =
                 tokens.refresh().<Token>map(RefreshToken::new).orElseGet(() -> new BearerAccessToken(tokens.access()));
-        var unused = send(new TokenRevocationRequest(endpoint, new ClientID(clientId), token).toHTTPRequest());
+        var _ = send(new TokenRevocationRequest(endpoint, new ClientID(clientId), token).toHTTPRequest());
     }
 
     Tokens tokens(TokenRequest request) {

@@ -42,7 +42,7 @@ public record Shell(
      * that is blocked on it.
      */
     public static Shell ofProcess() {
-        // Java 17 cannot check whether an individual descriptor is a terminal, so the launcher passes this property.
+        // Java cannot check whether an individual descriptor is a terminal, so the launcher passes this property.
         String terminals = System.getProperty("mq.terminals");
         if (terminals == null) {
             terminals = Stream.of("0", "1", "2").filter(Shell::isLinuxTerminal).collect(Collectors.joining());

@@ -134,6 +134,7 @@ final class SessionHandle {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // This is the proxy's own equals.
     private static Object newProxy(Class<?>[] types, InvocationHandler handler) {
         return Proxy.newProxyInstance(
                 SessionHandle.class.getClassLoader(), types, (proxy, method, arguments) -> switch (method.getName()) {

@@ -4,8 +4,9 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLConnection;
 import java.net.URLStreamHandler;
@@ -159,6 +160,7 @@ public final class BrokerClassLoader extends ClassLoader {
     }
 
     /** The parent also finds the application's modules, where gRPC and Netty would detect their optional plugins. */
+    @SuppressWarnings("ReferenceEquality") // A class loader is an identity.
     private Class<?> loadFromJdk(String name) throws ClassNotFoundException {
         Class<?> found = getParent().loadClass(name);
         if (found.getClassLoader() != null && found.getClassLoader() != getParent()) {
@@ -215,9 +217,10 @@ public final class BrokerClassLoader extends ClassLoader {
             }
         };
         try {
-            return new URL("mq-embedded", null, -1, jar.getName() + "!/" + entry.getName(), handler);
-        } catch (MalformedURLException e) {
-            throw new UncheckedIOException(e);
+            URI location = new URI("mq-embedded", jar.getName() + "!/" + entry.getName(), null);
+            return URL.of(location, handler);
+        } catch (MalformedURLException | URISyntaxException e) {
+            throw new IllegalArgumentException(e);
         }
     }
 }

@@ -34,7 +34,7 @@ public final class Samples<S, T> {
 
     public T last(S side) {
         List<T> samples = of(side);
-        return samples.get(samples.size() - 1);
+        return samples.getLast();
     }
 
     public Summary summary(S side, ToDoubleFunction<T> figure) {

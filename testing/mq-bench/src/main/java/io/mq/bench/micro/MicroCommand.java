@@ -45,7 +45,7 @@ public final class MicroCommand implements Callable<Integer> {
                 .measurementIterations(isQuick ? 1 : MEASUREMENTS)
                 .measurementTime(time)
                 .addProfiler(GCProfiler.class);
-        var unused = new Runner(options.build()).run();
+        var _ = new Runner(options.build()).run();
         return 0;
     }
 }

@@ -92,7 +92,7 @@ record Contestant(RunningBroker running, BenchProcess load) {
         double quietNanos = QUIET_CORES_PER_NODE * running.pids().size() * QUIET_INTERVAL.toNanos();
         for (int i = 0; i < QUIET_INTERVALS_MAX; i++) {
             long before = cpu.nanos();
-            Thread.sleep(QUIET_INTERVAL.toMillis());
+            Thread.sleep(QUIET_INTERVAL);
             if (cpu.nanos() - before <= quietNanos) {
                 break;
             }

@@ -104,7 +104,7 @@ public final class GuardCommand implements Callable<Integer> {
                 .toList();
         run.requireClients(workloads, builds);
         RunPlan plan = new RunPlan(
-                Math.min(rounds, run.coldRounds((rounds + ROUNDS_PER_START - 1) / ROUNDS_PER_START)),
+                Math.min(rounds, run.coldRounds(Math.ceilDiv(rounds, ROUNDS_PER_START))),
                 run.warmUpMax(WARM_UP_SECONDS),
                 rounds,
                 true,

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** Formats the results as one JSON line per workload and broker. docs/benchmarks.md describes the members. */
+@SuppressWarnings("ReferenceEquality") // Each broker has one instance.
 final class JsonLines {
 
     private JsonLines() {}

@@ -154,7 +154,7 @@ final class PeersRun {
             Workload workload = compiling.remove();
             progress.show("warm-up, %s: %s".formatted(broker.name(), workload.label()));
             CoreUse compilers = new CoreUse(contestant.cpu()::compilerNanos);
-            Sample unused = contestant.run(workload, true);
+            var _ = contestant.run(workload, true);
             if (compilers.cores() >= WARM_COMPILER_CORES) {
                 compiling.add(workload);
             }

@@ -76,7 +76,7 @@ abstract class SideBySideCommand implements Callable<Integer> {
                 run.budget(isQuick ? 1 : 2, isQuick),
                 tuning.arguments(),
                 existing);
-        Outcome unused = PeersRun.run(plan, isJsonWanted);
+        var _ = PeersRun.run(plan, isJsonWanted);
         return 0;
     }
 

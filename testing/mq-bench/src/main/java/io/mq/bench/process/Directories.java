@@ -18,15 +18,12 @@ public final class Directories {
      * @throws IOException if the directory cannot be created or is not writable
      */
     public static Path create(Path directory) throws IOException {
-        // Check first, because before Java 20 createDirectories fails on a symlink to a directory (JDK-8294193).
-        if (!Files.isDirectory(directory)) {
-            try {
-                Files.createDirectories(directory);
-            } catch (FileAlreadyExistsException e) {
-                throw new IOException("%s is a file".formatted(e.getFile()), e);
-            } catch (AccessDeniedException e) {
-                throw new IOException("no permission to create %s".formatted(e.getFile()), e);
-            }
+        try {
+            Files.createDirectories(directory);
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException("%s is a file".formatted(e.getFile()), e);
+        } catch (AccessDeniedException e) {
+            throw new IOException("no permission to create %s".formatted(e.getFile()), e);
         }
         if (!Files.isWritable(directory)) {
             throw new IOException("no permission to write to %s".formatted(directory));

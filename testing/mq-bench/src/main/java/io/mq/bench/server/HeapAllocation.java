@@ -29,7 +29,7 @@ public final class HeapAllocation implements Closeable {
         this.connector = connector;
     }
 
-    /** Returns empty without a JDK that has the counter. Attaching loads classes, so do it before a warm-up. */
+    /** Returns empty without a JDK. Attaching loads classes, so do it before a warm-up. */
     @SuppressWarnings("BanJNDI") // The URL comes from a server that the benchmark started.
     public static Optional<HeapAllocation> attach(long pid) throws IOException {
         Optional<Jcmd> jcmd = Jcmd.find();
@@ -38,17 +38,11 @@ public final class HeapAllocation implements Closeable {
         }
         HeapAllocation allocation = new HeapAllocation(
                 JMXConnectorFactory.connect(new JMXServiceURL(jcmd.get().startLocalAgent(pid))));
-        try {
-            allocation.calibrate();
-            return Optional.of(allocation);
-        } catch (JMException e) {
-            // The counter was added in Java 21 and 17.0.9.
-            allocation.close();
-            return Optional.empty();
-        }
+        allocation.calibrate();
+        return Optional.of(allocation);
     }
 
-    private void calibrate() throws IOException, JMException {
+    private void calibrate() throws IOException {
         for (int i = 0; i < CALIBRATION_READINGS; i++) {
             long before = read();
             bytesPerReading = Math.min(bytesPerReading, read() - before);
@@ -58,17 +52,17 @@ public final class HeapAllocation implements Closeable {
     /** Returns the bytes that all threads have allocated so far, less the garbage of these readings. */
     public long bytes() throws IOException {
         readings++;
+        return read() - readings * bytesPerReading;
+    }
+
+    private long read() throws IOException {
         try {
-            return read() - readings * bytesPerReading;
+            return (Long) connector
+                    .getMBeanServerConnection()
+                    .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
         } catch (JMException e) {
             throw new IOException("cannot read the server's allocation: " + e, e);
         }
-    }
-
-    private long read() throws IOException, JMException {
-        return (Long) connector
-                .getMBeanServerConnection()
-                .getAttribute(new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME), "TotalThreadAllocatedBytes");
     }
 
     @Override

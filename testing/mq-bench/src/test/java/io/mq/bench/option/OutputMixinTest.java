@@ -74,7 +74,7 @@ class OutputMixinTest {
 
     private static OutputMixin parsed(String... options) {
         OutputMixin output = new OutputMixin();
-        var unused = new CommandLine(new Holder(output)).parseArgs(options);
+        var _ = new CommandLine(new Holder(output)).parseArgs(options);
         return output;
     }
 

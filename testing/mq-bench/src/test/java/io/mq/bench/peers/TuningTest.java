@@ -19,7 +19,7 @@ class TuningTest {
 
     private static Tuning parsed(String... options) {
         Tuning tuning = new Tuning();
-        var unused = new CommandLine(new Holder(tuning)).parseArgs(options);
+        var _ = new CommandLine(new Holder(tuning)).parseArgs(options);
         return tuning;
     }
 

@@ -46,7 +46,7 @@ final class ReplicaFiles {
     NavigableMap<Long, Integer> checksums(String log) throws IOException {
         NavigableMap<Long, Integer> batches = new TreeMap<>();
         for (Path segment : segments(log)) {
-            var unused = scan(segment, batches);
+            var _ = scan(segment, batches);
         }
         return batches;
     }

@@ -136,7 +136,7 @@ final class Contents {
                 throw new IllegalStateException("%s has no message at offset %d".formatted(heading, next));
             }
             found.add(heading, messages.stream().map(Contents::message).toList());
-            next = messages.get(messages.size() - 1).getOffset() + 1;
+            next = messages.getLast().getOffset() + 1;
         }
     }
 

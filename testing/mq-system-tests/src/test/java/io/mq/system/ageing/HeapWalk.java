@@ -84,21 +84,20 @@ final class HeapWalk {
     }
 
     private void visit(String field, Object object) throws IllegalAccessException {
-        if (object instanceof Map<?, ?> map) {
-            entriesByField.merge(field, (long) map.size(), Long::sum);
-            addAll(field, map.keySet());
-            addAll(field, map.values());
-        } else if (object instanceof Collection<?> collection) {
-            entriesByField.merge(field, (long) collection.size(), Long::sum);
-            addAll(field, collection);
-        } else if (object instanceof Object[] array) {
-            addAll(field, Arrays.asList(array));
-        } else if (object instanceof Optional<?> optional) {
-            add(field, optional.orElse(null));
-        } else if (object instanceof AtomicReference<?> reference) {
-            add(field, reference.get());
-        } else {
-            addFields(object);
+        switch (object) {
+            case Map<?, ?> map -> {
+                entriesByField.merge(field, (long) map.size(), Long::sum);
+                addAll(field, map.keySet());
+                addAll(field, map.values());
+            }
+            case Collection<?> collection -> {
+                entriesByField.merge(field, (long) collection.size(), Long::sum);
+                addAll(field, collection);
+            }
+            case Object[] array -> addAll(field, Arrays.asList(array));
+            case Optional<?> optional -> add(field, optional.orElse(null));
+            case AtomicReference<?> reference -> add(field, reference.get());
+            default -> addFields(object);
         }
     }
 

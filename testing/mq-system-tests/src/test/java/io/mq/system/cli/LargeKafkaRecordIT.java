@@ -64,7 +64,7 @@ class LargeKafkaRecordIT extends WithNode {
                     .all()
                     .get();
             for (String value : values) {
-                var unused = producer.send(new ProducerRecord<>(name, "key", value));
+                var _ = producer.send(new ProducerRecord<>(name, "key", value));
             }
         }
     }

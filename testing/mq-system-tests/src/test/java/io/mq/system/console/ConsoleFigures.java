@@ -102,7 +102,7 @@ class ConsoleFigures {
     private static void printCost(String name, ServerProcess server) throws IOException, InterruptedException {
         long heapBytes = server.liveHeapBytes();
         Duration before = cpuOf(server);
-        Thread.sleep(WATCHED.toMillis());
+        Thread.sleep(WATCHED);
         double share = (double) cpuOf(server).minus(before).toMillis() / WATCHED.toMillis();
         System.out.printf("%-15s %.2f %% of a core, %.1f MiB of live heap%n", name, 100 * share, heapBytes / 0x1p20);
     }

@@ -450,7 +450,7 @@ class ConsoleIT {
         api.createTopic("idle");
         ManagedChannel channel = admin.channel(server.grpcAddress()).build();
         try {
-            var unused = MessageQueueServiceGrpc.newBlockingStub(channel)
+            var _ = MessageQueueServiceGrpc.newBlockingStub(channel)
                     .subscribe(SubscribeRequest.newBuilder()
                             .setTopic("idle")
                             .setConsumerGroup("idlers")

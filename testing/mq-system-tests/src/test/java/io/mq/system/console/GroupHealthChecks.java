@@ -25,7 +25,7 @@ final class GroupHealthChecks {
             for (String topic : List.of("parcels", "pallets")) {
                 api.createTopic(topic);
                 api.commit(topic, GROUP, 0);
-                var unused = stub.subscribe(SubscribeRequest.newBuilder()
+                var _ = stub.subscribe(SubscribeRequest.newBuilder()
                         .setTopic(topic)
                         .setConsumerGroup(GROUP)
                         .setConsumerId("shipper-1")

@@ -11,16 +11,13 @@ import java.util.Map;
 /** Payara Micro has no admin port, so this class deploys through its autodeploy directory. */
 final class PayaraMicro extends StockServer {
 
-    private final String jar;
-
     /** The file name of each application. */
     private final Map<String, String> files = new HashMap<>();
 
     private String latestFile;
 
-    PayaraMicro(Path directory, Path jdk, int version) {
-        super(directory, jdk);
-        this.jar = "payara-micro-%d.jar".formatted(version);
+    PayaraMicro(Path directory) {
+        super(directory);
     }
 
     @Override
@@ -34,7 +31,7 @@ final class PayaraMicro extends StockServer {
         arguments.addAll(List.of(
                 "-Djava.io.tmpdir=" + directory,
                 "-jar",
-                DISTRIBUTIONS.resolve(jar).toString()));
+                DISTRIBUTIONS.resolve("payara-micro.jar").toString()));
         arguments.addAll(List.of("--nohazelcast", "--disablephonehome", "--port", Integer.toString(httpPort)));
         arguments.addAll(List.of("--rootdir", directory.resolve("root").toString()));
         arguments.addAll(List.of("--prebootcommandfile", preBootCommands.toString()));

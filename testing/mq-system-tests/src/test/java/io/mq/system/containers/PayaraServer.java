@@ -26,8 +26,8 @@ final class PayaraServer extends StockServer {
 
     private Process deployment;
 
-    PayaraServer(Path directory, Path jdk) {
-        super(directory, jdk);
+    PayaraServer(Path directory) {
+        super(directory);
     }
 
     @Override
@@ -41,7 +41,7 @@ final class PayaraServer extends StockServer {
                 }
             }
         }
-        Path domain = directory.resolve("payara6/glassfish/domains/domain1/config/domain.xml");
+        Path domain = directory.resolve("payara7/glassfish/domains/domain1/config/domain.xml");
         Files.writeString(domain, isolated(Files.readString(domain)));
         return asadmin("start-domain", "--verbose", "--postbootcommandfile", postBootCommands.toString());
     }
@@ -97,7 +97,7 @@ final class PayaraServer extends StockServer {
                 "-XX:+UseSerialGC",
                 "-Duser.home=" + directory,
                 "-jar",
-                "payara6/glassfish/lib/client/appserver-cli.jar",
+                "payara7/glassfish/lib/client/appserver-cli.jar",
                 "--host=127.0.0.1",
                 "--port=" + adminPort);
         return Stream.of(ServerOptions.QUICK_START.stream(), program, Stream.of(command))

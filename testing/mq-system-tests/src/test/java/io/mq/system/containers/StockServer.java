@@ -36,7 +36,6 @@ public abstract class StockServer implements AutoCloseable {
                             // Copy the objects that survive a collection as rarely as possible.
                             "-Xmn400m",
                             "-XX:MaxTenuringThreshold=1",
-                            "-Djava.security.manager=disallow",
                             "-XX:+UseSerialGC",
                             "-XX:MetaspaceSize=256m",
                             "-XX:+UnlockDiagnosticVMOptions",
@@ -47,16 +46,15 @@ public abstract class StockServer implements AutoCloseable {
                             "-XX:SoftRefLRUPolicyMSPerMB=0"))
             .toList();
 
+    private static final Path JDK = Path.of(System.getProperty("java.home"));
+
     final Path directory;
     final int httpPort = Ports.free();
 
-    private final Path jdk;
-
     private Optional<Process> process = Optional.empty();
 
-    StockServer(Path directory, Path jdk) {
+    StockServer(Path directory) {
         this.directory = directory;
-        this.jdk = jdk;
     }
 
     /** Installs the server, and returns the arguments of the {@code java} command that runs it in the foreground. */
@@ -107,13 +105,13 @@ public abstract class StockServer implements AutoCloseable {
 
     /** Starts a JVM whose output is appended to the log. */
     Process java(List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
+        List<String> command = new ArrayList<>(List.of(JDK.resolve("bin/java").toString()));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-        builder.environment().put("JAVA_HOME", jdk.toString());
+        builder.environment().put("JAVA_HOME", JDK.toString());
         return builder.start();
     }
 
@@ -129,7 +127,7 @@ public abstract class StockServer implements AutoCloseable {
     /** Writes a heap dump beside the log, and returns its path. */
     Path dumpHeap() throws IOException {
         Path dump = log().resolveSibling(directory.getFileName() + ".hprof");
-        new Jcmd(jdk.resolve("bin/jcmd")).dumpHeap(process.orElseThrow().pid(), dump);
+        new Jcmd(JDK.resolve("bin/jcmd")).dumpHeap(process.orElseThrow().pid(), dump);
         return dump;
     }
 

@@ -5,7 +5,6 @@ import static io.mq.system.containers.StockNode.CONTEXT_ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
@@ -74,7 +73,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * One contract for mq.ear on Payara Server 6, and mq.war on Payara Micro 6 and 7. The three servers form one cluster.
+ * One contract for mq.ear on Payara Server and mq.war on Payara Micro. The three servers form one cluster.
  * Their logs are kept in {@code target/stock-logs}.
  */
 @ExtendWith(ArquillianExtension.class)
@@ -87,8 +86,6 @@ class StockServersIT {
 
     /** The servers' HTTP thread pools have up to 200 threads. */
     private static final int MORE_THAN_THE_POOL = 210;
-
-    private static final Optional<Path> JAVA_21 = Jdks.find(21, Integer.MAX_VALUE);
 
     /** The shared state that mq must not change, as names of {@link Neighbour}'s reports. */
     private static final List<String> SHARED_STATE = List.of("properties", "logging", "listeners");
@@ -107,19 +104,19 @@ class StockServersIT {
     @ArquillianResource
     private Deployer deployer;
 
-    @Deployment(name = "server-6", managed = false, testable = false)
-    static EnterpriseArchive server6() {
-        return built(EnterpriseArchive.class, "server-6.ear", "mq.system.ear").addAsLibrary(TestEar.companyUsers());
+    @Deployment(name = "server", managed = false, testable = false)
+    static EnterpriseArchive server() {
+        return built(EnterpriseArchive.class, "server.ear", "mq.system.ear").addAsLibrary(TestEar.companyUsers());
     }
 
-    @Deployment(name = "micro-6", managed = false, testable = false)
-    static WebArchive micro6() {
-        return war("micro-6.war").addAsLibrary(TestEar.companyUsers());
+    @Deployment(name = "micro-1", managed = false, testable = false)
+    static WebArchive micro1() {
+        return war("micro-1.war").addAsLibrary(TestEar.companyUsers());
     }
 
-    @Deployment(name = "micro-7", managed = false, testable = false)
-    static WebArchive micro7() {
-        return war("micro-7.war").addAsLibrary(TestEar.companyUsers());
+    @Deployment(name = "micro-2", managed = false, testable = false)
+    static WebArchive micro2() {
+        return war("micro-2.war").addAsLibrary(TestEar.companyUsers());
     }
 
     private static WebArchive war(String name) {
@@ -136,13 +133,9 @@ class StockServersIT {
 
     @BeforeAll
     static void startServers() throws IOException {
-        Path jdk = Jdks.find(17, 21).orElse(Jdks.CURRENT);
-        NODES.add(StockNode.on("server-6", new PayaraServer(directory.resolve("server-6"), jdk)));
-        NODES.add(StockNode.on("micro-6", new PayaraMicro(directory.resolve("micro-6"), jdk, 6)));
-        // Without Java 21, a second Micro 6 takes this place, because the cluster needs three nodes.
-        NODES.add(StockNode.on(
-                "micro-7",
-                new PayaraMicro(directory.resolve("micro-7"), JAVA_21.orElse(jdk), JAVA_21.isPresent() ? 7 : 6)));
+        NODES.add(StockNode.on("server", new PayaraServer(directory.resolve("server"))));
+        NODES.add(StockNode.on("micro-1", new PayaraMicro(directory.resolve("micro-1"))));
+        NODES.add(StockNode.on("micro-2", new PayaraMicro(directory.resolve("micro-2"))));
         String authority = directory.resolve("authority").toString();
         administrator = NODES.get(0).launch(NODES, "--new-authority", authority);
         NODES.get(1).launch(NODES, "--authority", authority);
@@ -169,12 +162,6 @@ class StockServersIT {
         NODES.forEach(node -> node.server().close());
     }
 
-    private static void assumeAvailable(StockNode node) {
-        assumeTrue(
-                JAVA_21.isPresent() || !node.name().equals("micro-7"),
-                "Payara Micro 7 needs Java 21 or newer; set JAVA_HOME_21 to such a JDK");
-    }
-
     private static void awaitReady(StockNode node) throws IOException {
         node.server().awaitDeployment();
         node.server().await().pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
@@ -189,22 +176,20 @@ class StockServersIT {
     /** The other tests use this deployment. */
     @Test
     @Order(0)
-    void threeDifferentServersFormOneCluster() throws IOException {
+    void threeServersFormOneCluster() throws IOException {
         isClusterMissing = true;
         NODES.forEach(node -> deployer.deploy(node.name()));
 
         for (StockNode node : NODES) {
             awaitReady(node);
         }
-        assertThat(NODES.get(0).get(administrator, "/api/v1/cluster").body())
-                .contains("server-6", "micro-6", "micro-7");
+        assertThat(NODES.get(0).get(administrator, "/api/v1/cluster").body()).contains("server", "micro-1", "micro-2");
         isClusterMissing = false;
     }
 
     @ParameterizedTest
     @FieldSource("NODES")
     void messagesPublishedOverGrpcAndRestAreReadableAtEveryNode(StockNode node) {
-        assumeAvailable(node);
         String topic = "/api/v1/topics/" + node.name();
         // Use a plain channel, because the Java client would connect to the leader instead of this node.
         ManagedChannel channel = administrator.channel(node.grpcAddress()).build();
@@ -236,7 +221,6 @@ class StockServersIT {
     @ParameterizedTest
     @FieldSource("NODES")
     void kafkaClientsSignInProduceAndConsumeInAGroup(StockNode node) throws Exception {
-        assumeAvailable(node);
         String topic = "kafka-" + node.name();
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "bootstrap.servers", node.kafkaAddress(),
@@ -271,7 +255,6 @@ class StockServersIT {
     @ParameterizedTest
     @FieldSource("NODES")
     void consoleAndOpenApiAreServedUnderTheContextRoot(StockNode node) {
-        assumeAvailable(node);
         Stream<String> files = Pattern.compile("(?:href|src)=\"(console/[^\"]+)")
                 .matcher(node.get(Login.NONE, "/").body())
                 .results()
@@ -289,7 +272,6 @@ class StockServersIT {
     @ParameterizedTest
     @FieldSource("NODES")
     void clientThatHalfClosesIsServed(StockNode node) throws IOException {
-        assumeAvailable(node);
         URI url = URI.create(node.server().url());
         String credentials = administrator
                 .request(url)
@@ -310,7 +292,6 @@ class StockServersIT {
     @ParameterizedTest
     @FieldSource("NODES")
     void stalledUploadsLeaveTheServersThreadPoolFree(StockNode node) throws IOException {
-        assumeAvailable(node);
         List<Socket> stalled = new ArrayList<>();
         try {
             for (int i = 0; i < MORE_THAN_THE_POOL; i++) {
@@ -333,7 +314,6 @@ class StockServersIT {
     @ParameterizedTest
     @FieldSource("NODES")
     void pipelinedRequestsAreAllAnswered(StockNode node) throws IOException {
-        assumeAvailable(node);
         String head = "GET " + CONTEXT_ROOT + "/api/v1/health HTTP/1.1\r\nHost: mq\r\n";
 
         try (Socket socket = node.sendRaw((head + "\r\n").repeat(9) + head + "Connection: close\r\n\r\n")) {
@@ -347,7 +327,6 @@ class StockServersIT {
     @ParameterizedTest
     @FieldSource("NODES")
     void healthAndMetricsDescribeTheBroker(StockNode node) {
-        assumeAvailable(node);
         for (String check : List.of("live", "ready", "started")) {
             assertThat(node.getFromServer("/health/" + check).body())
                     .contains("mq-broker")
@@ -359,7 +338,6 @@ class StockServersIT {
     @ParameterizedTest
     @FieldSource("NODES")
     void signInIsRequiredAndUsesTheAddedIdentityStore(StockNode node) throws IOException {
-        assumeAvailable(node);
         Path password = Files.writeString(node.server().directory.resolve("carol"), "right");
         Login carol = new Login(administrator.authorities(), Optional.of("carol"), Optional.of(password));
         ManagedChannel channel = carol.channel(node.grpcAddress()).build();
@@ -383,7 +361,6 @@ class StockServersIT {
     @FieldSource("NODES")
     @Order(Order.DEFAULT + 1)
     void listenersSystemPropertiesAndLogSettingsAreUnchanged(StockNode node) {
-        assumeAvailable(node);
         List<String> changes = new ArrayList<>();
         for (String report : SHARED_STATE) {
             List<String> before = BEFORE.get(node).get(report);
@@ -403,7 +380,6 @@ class StockServersIT {
     @FieldSource("NODES")
     @Order(Order.DEFAULT + 2)
     void resourceAdapterConnectsApplicationsToTheCluster(StockNode node) throws IOException {
-        assumeAvailable(node);
         StockServer server = node.server();
         String url = "%s?caFile=%s&user=%s&password=%s"
                 .formatted(
@@ -448,7 +424,6 @@ class StockServersIT {
 
         deployer.undeploy(node.name());
 
-        assumeAvailable(node);
         for (int port : node.ports()) {
             new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
         }

@@ -62,6 +62,14 @@ class DeployIT {
                         <web-app xmlns="https://jakarta.ee/xml/ns/jakartaee" version="6.0">
                           <servlet><servlet-name>path</servlet-name><jsp-file>/path.jsp</jsp-file></servlet>
                           <servlet-mapping><servlet-name>path</servlet-name><url-pattern>/path/*</url-pattern></servlet-mapping>
+                          <security-constraint>
+                            <web-resource-collection>
+                              <web-resource-name>staff</web-resource-name><url-pattern>/path/staff/*</url-pattern>
+                            </web-resource-collection>
+                            <auth-constraint><role-name>staff</role-name></auth-constraint>
+                          </security-constraint>
+                          <login-config><auth-method>BASIC</auth-method></login-config>
+                          <security-role><role-name>staff</role-name></security-role>
                         </web-app>"""), "web.xml")
                 .addAsWebResource(
                         new StringAsset(
@@ -113,6 +121,11 @@ class DeployIT {
     @Test
     void jspReceivesPathsAsUtf8() throws Exception {
         assertThat(send(to("/site/pages/path/K%C3%B6ln")).body()).isEqualTo("/Köln");
+    }
+
+    @Test
+    void securityConstraintsAreEnforced() throws Exception {
+        assertThat(send(to("/site/pages/path/staff/wages")).statusCode()).isEqualTo(401);
     }
 
     @Test

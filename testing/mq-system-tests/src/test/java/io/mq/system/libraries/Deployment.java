@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 record Deployment(List<String> addresses, Login login, ManagedChannel channel) implements AutoCloseable {
 
     static Deployment of(List<String> addresses, Login login) {
-        String last = addresses.get(addresses.size() - 1);
+        String last = addresses.getLast();
         return new Deployment(addresses, login, login.channel(last).build());
     }
 

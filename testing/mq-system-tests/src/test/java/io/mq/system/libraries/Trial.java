@@ -94,7 +94,7 @@ final class Trial implements AutoCloseable {
                         .build();
                 List<Message> page = deployment.calls().peek(peek).getMessagesList();
                 messages.addAll(page);
-                offset = page.get(page.size() - 1).getOffset() + 1;
+                offset = page.getLast().getOffset() + 1;
             }
         }
         return messages;

@@ -288,7 +288,7 @@ class WorkerLeasesIT {
                 trial.running("hold", GroupSettings.QUEUE.withLease(SHORT).withMaxAttempts(1)));
 
         node.close();
-        Thread.sleep(SHORT.toMillis());
+        Thread.sleep(SHORT);
         startNode();
 
         eachWorker(trial -> {
@@ -342,7 +342,7 @@ class WorkerLeasesIT {
     private void interrupt(Mode mode, Duration duration) {
         eachWorker(trial -> {
             trial.proxy.set(mode);
-            Thread.sleep(duration.toMillis());
+            Thread.sleep(duration);
             trial.proxy.set(Mode.UP);
         });
     }
@@ -353,7 +353,7 @@ class WorkerLeasesIT {
     }
 
     private static void assertStaysLeased(WorkerTrial trial) throws InterruptedException {
-        Thread.sleep(OUTAGE.toMillis());
+        Thread.sleep(OUTAGE);
         assertThat(trial.firstJob().state()).isEqualTo(DeliveryState.LEASED);
     }
 

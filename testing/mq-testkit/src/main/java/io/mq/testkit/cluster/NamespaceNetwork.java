@@ -138,7 +138,7 @@ public final class NamespaceNetwork implements Network {
     @Override
     public void repair() throws IOException {
         while (!undo.isEmpty()) {
-            Programs.run(undo.remove(undo.size() - 1));
+            Programs.run(undo.removeLast());
         }
     }
 

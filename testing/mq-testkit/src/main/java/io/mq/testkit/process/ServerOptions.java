@@ -76,8 +76,6 @@ public record ServerOptions(
                             "-XX:-UsePerfData",
                             // Class loaders throw thousands of exceptions, deep in Payara's call stacks.
                             "-XX:MaxJavaStackTraceDepth=64",
-                            // The default since Java 18. It spares a check for each class that a class refers to.
-                            "-Djava.security.manager=disallow",
                             "-XX:+UnlockDiagnosticVMOptions",
                             "-XX:-BytecodeVerificationRemote"))
             .toList();
@@ -127,7 +125,7 @@ public record ServerOptions(
      * option is an argument file. Options that the user chose, for example with MQ_JAVA_OPTS, are returned unchanged.
      */
     private static Stream<String> onSmallHeap(List<String> options) {
-        boolean hasFile = options.get(options.size() - 1).startsWith("@");
+        boolean hasFile = options.getLast().startsWith("@");
         return Stream.concat(options.stream(), hasFile ? SMALL_HEAP.stream() : Stream.empty());
     }
 

@@ -118,7 +118,7 @@ final class SnapshotOperations {
     /** Leaves a new marker, which shows the existing copies of this data directory that they are behind. */
     void mark() throws IOException {
         if (conflict().isEmpty()) {
-            var unused = beginEpoch(Set.of());
+            var _ = beginEpoch(Set.of());
         }
     }
 
@@ -345,7 +345,7 @@ final class SnapshotOperations {
         } else if (needsEpoch
                 || shards.state().logs().stream().anyMatch(log -> log.tier().count() > 0)) {
             // Each epoch leaves the existing copies of this data directory behind, so that they delete nothing.
-            var unused = publishLast(beginEpoch(tiered));
+            var _ = publishLast(beginEpoch(tiered));
         }
     }
 
@@ -379,7 +379,7 @@ final class SnapshotOperations {
                     result.damage().keySet(), repository.read(epoch.last().get()));
         }
         // This comes last, because it may need space in the store.
-        var unused = publishLast(epoch);
+        var _ = publishLast(epoch);
         if (result.obstacle().isPresent()) {
             throw failed(result.obstacle().get());
         }

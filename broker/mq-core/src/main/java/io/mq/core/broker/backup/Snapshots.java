@@ -229,10 +229,10 @@ public final class Snapshots {
             nextCleanupNanos = now;
         } else if (unfinishedJobs == 0 && shards.areLoaded()) {
             if (now - nextAttemptNanos >= 0 && isSnapshotDue()) {
-                var unused = submit(SnapshotJob.Kind.CREATE, this::createAndPrune);
+                var _ = submit(SnapshotJob.Kind.CREATE, this::createAndPrune);
             } else if (now - nextCleanupNanos >= 0) {
                 nextCleanupNanos = now + config.cleanupInterval().toNanos();
-                var unused = enqueue(SnapshotJob.Kind.PRUNE, this::cleanUp);
+                var _ = enqueue(SnapshotJob.Kind.PRUNE, this::cleanUp);
             } else if (now - nextMarkNanos >= 0) {
                 nextMarkNanos = now + MARK_INTERVAL.toNanos();
                 markNewUploads();
@@ -249,7 +249,7 @@ public final class Snapshots {
         if (ends != markedEnds) {
             markedEnds = ends;
             // This kind of job leaves the reported problems alone. After a failure, the next cleanup writes the marker.
-            var unused = enqueue(SnapshotJob.Kind.VERIFY, (steps, job) -> steps.mark());
+            var _ = enqueue(SnapshotJob.Kind.VERIFY, (steps, job) -> steps.mark());
         }
     }
 
@@ -270,7 +270,7 @@ public final class Snapshots {
             steps.create(false, job);
         } finally {
             // A snapshot may have failed for lack of the space that pruning frees.
-            var unused = remember(
+            var _ = remember(
                     enqueue(SnapshotJob.Kind.PRUNE, (same, pruning) -> same.prune(config.keep(), false, pruning)));
         }
     }
@@ -377,7 +377,7 @@ public final class Snapshots {
     }
 
     private void requireActive() {
-        var unused = requireStore();
+        var _ = requireStore();
         if (!shards.catalog().leadership().isLeading()) {
             throw SnapshotOperations.superseded();
         }

@@ -137,8 +137,7 @@ final class PartitionPass implements Closeable {
             replace.run();
         } else {
             String what = "%d messages of %s, before offset %d"
-                    .formatted(
-                            filter.removed(), log, group.get(group.size() - 1).endOffset());
+                    .formatted(filter.removed(), log, group.getLast().endOffset());
             requireCurrent(context.shards().deletions().tryRun(log.deletion(what), replace));
         }
         long before = group.stream().mapToLong(ClosedSegment::bytes).sum();

@@ -30,8 +30,7 @@ final class PartitionProgress {
     /** Returns the work that the journaled state permits in the given segments. */
     CleaningPlan plan(CleanedLog log, long cleanPoint, List<ClosedSegment> segments, long nowNanos) {
         CompactionState state = log.state();
-        long closedEnd =
-                segments.isEmpty() ? 0 : segments.get(segments.size() - 1).endOffset();
+        long closedEnd = segments.isEmpty() ? 0 : segments.getLast().endOffset();
         long start = log.segments().start();
         long clean = Math.max(start, cleanPoint);
         if (clean < state.horizon()) {

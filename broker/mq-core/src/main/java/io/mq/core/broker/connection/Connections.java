@@ -94,7 +94,7 @@ public final class Connections {
     public void startOn(ScheduledExecutorService scheduler) {
         shards.catalog().leadership().onChange(deadlines::clear);
         task.repeat(scheduler, Duration.ofMillis(250), () -> {
-            var unused = review();
+            var _ = review();
         });
     }
 

@@ -66,7 +66,7 @@ public final class Destinations {
             change = change.with(GroupSetting.MAX_ATTEMPTS, maxAttempts);
         }
         // Fail on an invalid value before anything is created.
-        var unused = GroupSettings.DEFAULTS.with(change);
+        var _ = GroupSettings.DEFAULTS.with(change);
         return change;
     }
 

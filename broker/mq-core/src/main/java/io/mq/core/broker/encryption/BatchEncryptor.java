@@ -101,7 +101,7 @@ public final class BatchEncryptor {
     Optional<TopicKey> keyOf(Shard shard, int topicId) {
         Optional<TopicKey> known = shard.state().keys().ofTopic(topicId);
         if (known.isEmpty() && shard.leadership().isLeading()) {
-            var unused = add(shard, topicId);
+            var _ = add(shard, topicId);
         }
         return known;
     }
@@ -125,7 +125,7 @@ public final class BatchEncryptor {
             TopicKey key =
                     keyring.create(topicId, shard.state().keys().masterKeyId().orElseThrow());
             submitted.put(shardTopic, key);
-            var unused = shard.journal()
+            var _ = shard.journal()
                     .submit(new AddTopicKeyCommand(key))
                     .whenComplete((added, failure) -> removePending(shardTopic, key));
             return key;

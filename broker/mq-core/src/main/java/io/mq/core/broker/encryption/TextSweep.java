@@ -55,7 +55,7 @@ public final class TextSweep {
                     && shard.state().keys().encryptsTexts()
                     && !shard.state().keys().areTextsEncrypted()
                     && busy.add(shard.number())) {
-                var unused = task.track(
+                var _ = task.track(
                                 "shard " + shard.number(), () -> advance(shard).thenRun(() -> {}))
                         .whenComplete((done, failure) -> busy.remove(shard.number()));
             }

@@ -202,7 +202,7 @@ public final class MessageFetcher {
                 : after.thenCompose(done -> awaitAppend(
                         call.partition(), offset, Duration.ofNanos(waitNanos).plusMillis(1)));
         Executor fairExecutor = task -> context.execute(backlog(call.partition(), offset), task);
-        var unused = context.downloads()
+        var _ = context.downloads()
                 .retry(() -> ready.thenRunAsync(() -> completeOrContinue(call, read(call, resumed)), fairExecutor))
                 .exceptionally(failure -> {
                     call.answer().completeExceptionally(failure);
@@ -286,13 +286,13 @@ public final class MessageFetcher {
             }
         } finally {
             if (messages.isEmpty()) {
-                var unused = memory.test(0);
+                var _ = memory.test(0);
             }
         }
         // The read hit the memory limit after some messages were read. Return those messages instead of the error.
         return new Step<>(
                 new Fetched(topic, id, log.start(), log.end(), state.compactionLimit(id), messages),
-                messages.get(messages.size() - 1).offset() + 1);
+                messages.getLast().offset() + 1);
     }
 
     private Step<Fetched> gather(

@@ -136,7 +136,7 @@ public final class ConsumerAdmission implements SubscriptionAdmission {
         } else {
             // This node has become a group coordinator. Catch up with all shards before accepting consumers, because
             // this node's replicas of the other shards may still lack the groups' latest offset commits.
-            var unused = shards.caughtUp()
+            var _ = shards.caughtUp()
                     .orTimeout(CATCH_UP_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, failure) -> open(shard, failure));
         }

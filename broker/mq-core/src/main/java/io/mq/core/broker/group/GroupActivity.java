@@ -52,7 +52,7 @@ public final class GroupActivity {
         }
         if (wasIdle && storing.add(group)) {
             // After a failure, the next review tries again.
-            var unused = storeActive(shard, List.of(group)).whenComplete((done, failure) -> storing.remove(group));
+            var _ = storeActive(shard, List.of(group)).whenComplete((done, failure) -> storing.remove(group));
         }
     }
 

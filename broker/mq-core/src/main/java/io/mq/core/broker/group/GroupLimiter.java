@@ -112,7 +112,7 @@ public final class GroupLimiter {
         Set<String> coordinated = state.groups();
         coordinated.removeIf(
                 group -> !shards.coordinatorShard(group).leadership().isLeading());
-        var unused = evictIdle(coordinated, EVICTIONS_MAX);
+        var _ = evictIdle(coordinated, EVICTIONS_MAX);
     }
 
     /** Evicts up to {@code count} idle groups, and returns whether that many were found. */
@@ -134,7 +134,7 @@ public final class GroupLimiter {
     }
 
     private void evictIfIdle(String group) {
-        var unused = deleteIf(group, evictionOf(group), () -> isEvictable(group));
+        var _ = deleteIf(group, evictionOf(group), () -> isEvictable(group));
     }
 
     /** Deletes a group if it has no members and still meets a condition, and returns whether it did. */

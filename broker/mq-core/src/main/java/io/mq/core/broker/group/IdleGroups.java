@@ -91,7 +91,7 @@ public final class IdleGroups {
     public void startOn(ScheduledExecutorService scheduler, Duration interval, Optional<Peers> otherNodes) {
         peers = otherNodes;
         task.repeat(scheduler, interval, () -> {
-            var unused = review();
+            var _ = review();
         });
     }
 

@@ -155,8 +155,7 @@ public final class KafkaRetention {
 
     private void update(String group, Supplier<CompletableFuture<Void>> work) {
         if (updating.add(group)) {
-            var unused =
-                    task.track("group '" + group + "'", work).whenComplete((done, failure) -> updating.remove(group));
+            var _ = task.track("group '" + group + "'", work).whenComplete((done, failure) -> updating.remove(group));
         }
     }
 }

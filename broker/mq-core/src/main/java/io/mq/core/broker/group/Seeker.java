@@ -207,7 +207,7 @@ final class Seeker {
 
     private static List<Sought> joined(List<Sought> some, List<Sought> more) {
         return Stream.concat(some.stream(), more.stream())
-                .sorted(Comparator.comparing(Sought::partition))
+                .sorted(Comparator.comparingInt(Sought::partition))
                 .toList();
     }
 }

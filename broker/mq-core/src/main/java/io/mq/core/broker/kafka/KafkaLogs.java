@@ -65,7 +65,7 @@ public final class KafkaLogs {
 
     /** Reads for a {@linkplain FetchRequest#predictNext predicted} request. A failure is left to the real one. */
     public void prepare(FetchRequest predicted, FetchOutput format, PreparedFetch target) {
-        var unused = poll(predicted, target.outputLike(format))
+        var _ = poll(predicted, target.outputLike(format))
                 .whenComplete((done, failure) -> target.fill(predicted.partitions()));
     }
 

@@ -110,7 +110,7 @@ final class LongPoll {
     }
 
     private void failWith(CompletableFuture<Void> step) {
-        var unused = step.exceptionally(failure -> {
+        var _ = step.exceptionally(failure -> {
             done.completeExceptionally(failure);
             return null;
         });

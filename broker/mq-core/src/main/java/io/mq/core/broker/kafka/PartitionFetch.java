@@ -217,7 +217,7 @@ public final class PartitionFetch {
         }
         if (miss != null) {
             download = download == null ? DownloadWaits.untilNextAttempt(miss) : download;
-            var unused = download.thenRun(waiter);
+            var _ = download.thenRun(waiter);
             return;
         }
         context.waiters().add(partition.id, waiter);
@@ -285,7 +285,7 @@ public final class PartitionFetch {
             // After some records, an obstacle is left to the client's next fetch.
             miss = read.findDownload().orElse(null);
             if (collector.count() == 0 && miss == null) {
-                var unused = read.orThrow();
+                var _ = read.orThrow();
             }
         } catch (BrokerException e) {
             failure = collector.count() == 0 ? e : null;

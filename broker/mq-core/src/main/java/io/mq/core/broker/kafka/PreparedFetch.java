@@ -42,7 +42,7 @@ public final class PreparedFetch {
     /** @param memory the share for responses, of which the second half is left to real fetches */
     public PreparedFetch(MemoryAccount memory, Duration lifetime) {
         this.memory = memory;
-        var unused = discarded
+        var _ = discarded
                 .completeOnTimeout(null, lifetime.toNanos(), TimeUnit.NANOSECONDS)
                 .runAfterBoth(ready, () -> outcome.complete(free()));
     }
@@ -132,7 +132,7 @@ public final class PreparedFetch {
 
             @Override
             public void onCancel(Runnable action) {
-                var unused = discarded.thenRun(action);
+                var _ = discarded.thenRun(action);
             }
         };
     }

@@ -80,7 +80,7 @@ final class TimeLookup {
         }
 
         void schedule() {
-            var unused = context.downloads()
+            var _ = context.downloads()
                     .retry(() -> CompletableFuture.runAsync(this::step, context::execute))
                     .thenRun(() -> {
                         if (found != null || nextOffset >= end) {
@@ -104,7 +104,7 @@ final class TimeLookup {
                 RecordScan scan = new RecordScan(state, context, partition, nextOffset);
                 ReadResult<Boolean> read = scan.advance(RecordScan.READ_BYTES, this);
                 // If retention has just deleted the batch, the next step continues at the new start.
-                var unused = read.orEmpty();
+                var _ = read.orEmpty();
                 nextOffset = scan.nextOffset();
             }
         }

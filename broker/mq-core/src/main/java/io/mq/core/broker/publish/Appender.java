@@ -205,6 +205,7 @@ public final class Appender {
         return batch.isDuplicate() ? Optional.empty() : Optional.of(batch.baseOffset());
     }
 
+    @SuppressWarnings("ReferenceEquality") // NOW is a sentinel.
     private Duration requireDelay(Due due, Instant now) {
         Duration delay = due == Due.NOW ? Duration.ZERO : due.from(now);
         if (!delay.isZero()) {
@@ -216,12 +217,12 @@ public final class Appender {
     /** Makes those checks of {@link #append} that need no topic, for a message that cannot be a duplicate. */
     void requireAppendable(Due due) {
         diskSpace.requireSpace();
-        var unused = requireDelay(due, clock.instant());
+        var _ = requireDelay(due, clock.instant());
     }
 
     /** @throws BrokerException if the due time is too far ahead */
     void requireValid(Due due) {
-        var unused = due.from(clock.instant());
+        var _ = due.from(clock.instant());
     }
 
     /** Returns what the journal of a partition's shard currently guarantees. */

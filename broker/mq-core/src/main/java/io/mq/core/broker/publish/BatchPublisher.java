@@ -111,6 +111,7 @@ public final class BatchPublisher {
     }
 
     /** Publishes a batch unless its deduplication id is a repeat. */
+    @SuppressWarnings("ReferenceEquality") // NOW is a sentinel.
     public CompletableFuture<Published> publish(
             String topicName,
             OptionalInt wanted,

@@ -28,7 +28,7 @@ final class CompactedRecords {
 
     /** @param batch a batch whose records are known to be well-formed */
     static void requireValid(Topic topic, RecordBatch batch) {
-        var unused = BatchRecords.anyMatch(batch, record -> {
+        var _ = BatchRecords.anyMatch(batch, record -> {
             requireValid(topic, RecordCodec.decodeCompactly(record));
             return false;
         });

@@ -93,7 +93,7 @@ public final class CorruptionReports {
         String listed =
                 ranges.stream().limit(RANGES_MAX).map(DamagedRange::toString).collect(Collectors.joining(", "));
         String rest = ranges.size() > RANGES_MAX
-                ? " and more before " + ranges.get(ranges.size() - 1).toExclusive()
+                ? " and more before " + ranges.getLast().toExclusive()
                 : "";
         return "%s; %s, offsets %s%s".formatted(damaged.finding(), name.describeLog(), listed, rest);
     }

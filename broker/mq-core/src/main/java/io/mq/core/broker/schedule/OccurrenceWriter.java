@@ -112,7 +112,7 @@ final class OccurrenceWriter {
         return new AppendOccurrencesCommand(
                 partition,
                 after,
-                lastOf(batch.get(batch.size() - 1)).sequence(),
+                lastOf(batch.getLast()).sequence(),
                 appender.storable(outbox.topic, partition, RecordBatch.of(records)));
     }
 

@@ -165,7 +165,7 @@ final class ScheduleRunner {
 
         void await(CompletableFuture<?> commands) {
             isBusy = true;
-            var unused = commands.whenCompleteAsync((done, thrown) -> finish(thrown), thread);
+            var _ = commands.whenCompleteAsync((done, thrown) -> finish(thrown), thread);
         }
 
         private void finish(Throwable thrown) {

@@ -85,7 +85,7 @@ public final class Schedules {
     public CompletableFuture<Declared> declare(ScheduleRequest request, ScheduleOwner owner, boolean mustBeNew) {
         Record message = Templates.normalize(request.message());
         return withKey(request.topic(), request.name(), (topic, key) -> {
-            var unused = SchedulePlan.recurrenceOf(request.timing());
+            var _ = SchedulePlan.recurrenceOf(request.timing());
             Optional<Schedule> stored = state.find(key).map(StoredSchedule::declared);
             String cron = request.timing().cron();
             if (request.timing().isCron()

@@ -60,7 +60,7 @@ public final class Barriers {
      * requests a barrier.
      */
     private void begin(CompletableFuture<Void> passed) {
-        var unused = journal.submit(new BarrierCommand()).whenComplete((done, failure) -> {
+        var _ = journal.submit(new BarrierCommand()).whenComplete((done, failure) -> {
             takeNext().ifPresent(this::begin);
             if (failure == null) {
                 passed.complete(null);

@@ -47,7 +47,7 @@ public record BudgetedJournal(
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<R> answer = submitWithinBudget(command);
-        var unused = answer.whenComplete((result, failure) -> transactions.completed(prepare));
+        var _ = answer.whenComplete((result, failure) -> transactions.completed(prepare));
         return answer;
     }
 
@@ -68,7 +68,7 @@ public record BudgetedJournal(
         // Return a new future instead of the result of whenComplete(). That result would wrap a failure in a
         // CompletionException, but the journal's callers expect the original exception.
         CompletableFuture<R> answer = new CompletableFuture<>();
-        var unused = journal.submit(command, size).whenComplete((result, failure) -> {
+        var _ = journal.submit(command, size).whenComplete((result, failure) -> {
             memory.release(bytes);
             added.complete(failure == null);
             if (failure == null) {

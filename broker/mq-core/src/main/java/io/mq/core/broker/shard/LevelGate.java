@@ -40,7 +40,7 @@ public final class LevelGate implements Leadership {
         this.levelOfPresentNodes = levelOfPresentNodes;
         this.isOpen = new AtomicBoolean(isRaised());
         election.onChange(() -> {
-            var unused = step();
+            var _ = step();
         });
     }
 

@@ -77,7 +77,7 @@ public final class ShardAvailability {
 
     private void probe(Shard shard) {
         if (probing.add(shard.number())) {
-            var unused = shard.barriers().pass().whenComplete((done, failure) -> probing.remove(shard.number()));
+            var _ = shard.barriers().pass().whenComplete((done, failure) -> probing.remove(shard.number()));
         }
     }
 }

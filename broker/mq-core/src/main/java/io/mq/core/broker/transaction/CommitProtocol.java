@@ -230,8 +230,7 @@ final class CommitProtocol {
                         header.participants(),
                         shard -> retries.run(() -> decideIn(shard, header, isCommit), failure -> true))
                 .thenApply(confirmed -> {
-                    var unused =
-                            coordinator.journal().submit(new ForgetTransactionCommand(header.id(), Scope.PARTICIPANTS));
+                    var _ = coordinator.journal().submit(new ForgetTransactionCommand(header.id(), Scope.PARTICIPANTS));
                     return confirmed;
                 });
     }

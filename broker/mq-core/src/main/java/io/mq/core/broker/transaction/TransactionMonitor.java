@@ -165,7 +165,7 @@ public final class TransactionMonitor {
     /** The next measurement tries again if the barrier fails. */
     private void catchUp(int shard, long now) {
         if (catchingUp.add(shard)) {
-            var unused = shards.caughtUp(List.of(shards.all().get(shard)))
+            var _ = shards.caughtUp(List.of(shards.all().get(shard)))
                     .thenRun(() -> upToDateAt.put(shard, now))
                     .whenComplete((done, failure) -> catchingUp.remove(shard));
         }

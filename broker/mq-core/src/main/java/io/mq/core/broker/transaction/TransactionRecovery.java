@@ -83,7 +83,7 @@ final class TransactionRecovery {
         for (Due next : due) {
             if (running.size() < RUNNING_MAX && running.add(next.key)) {
                 waiting.merge(next.key, PARTICIPANT_STEPS, Math::min);
-                var unused = task.track(next.key, () -> recover(next.shard, next.row))
+                var _ = task.track(next.key, () -> recover(next.shard, next.row))
                         .whenComplete((done, failure) -> running.remove(next.key));
             }
         }

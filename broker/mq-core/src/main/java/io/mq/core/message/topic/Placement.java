@@ -28,7 +28,7 @@ public record Placement(List<List<Part>> partitions) {
     /** Returns the shard that receives a partition's new messages. */
     public int shardOf(int partition) {
         List<Part> parts = partitions.get(partition);
-        return parts.get(parts.size() - 1).shard();
+        return parts.getLast().shard();
     }
 
     /**

@@ -101,7 +101,7 @@ public final class Outages {
     /** Watches a command that takes the same path as renewals. */
     <R> CompletableFuture<R> watch(int shard, CompletableFuture<R> command) {
         submitted(shards.get(shard));
-        var unused = command.whenComplete((result, failure) -> completed(shard, failure));
+        var _ = command.whenComplete((result, failure) -> completed(shard, failure));
         return command;
     }
 

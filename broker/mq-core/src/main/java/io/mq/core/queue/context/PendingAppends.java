@@ -114,7 +114,7 @@ public final class PendingAppends {
             tail.readable.add(new PendingBatch(append, baseOffset, appendedAt));
         }
         tail.pendingMessages.addAndGet(count);
-        var unused = appendedAt.thenAccept(offset -> completed(partition, count, offset));
+        var _ = appendedAt.thenAccept(offset -> completed(partition, count, offset));
         return result;
     }
 

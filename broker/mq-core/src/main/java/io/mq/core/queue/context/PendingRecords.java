@@ -17,7 +17,7 @@ public final class PendingRecords {
 
     /** Returns the offset after the last record, or 0 if there is none. */
     long end() {
-        return batches.isEmpty() ? 0 : batches.get(batches.size() - 1).end();
+        return batches.isEmpty() ? 0 : batches.getLast().end();
     }
 
     public boolean contains(long offset) {

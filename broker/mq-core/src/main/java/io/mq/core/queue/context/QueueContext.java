@@ -168,7 +168,7 @@ public record QueueContext(
 
     /** Submits settlements without waiting for the result. If they are lost, the leases simply expire. */
     public void settleInBackground(Topic topic, QueueId queue, List<MessageSettlement> settlements) {
-        var unused = settleAll(topic, queue, settlements);
+        var _ = settleAll(topic, queue, settlements);
     }
 
     /** Submits any number of settlements, in as many commands as they need. */

@@ -125,7 +125,7 @@ public final class Dispatcher {
 
     /** Runs a task, followed by a step, once this node has applied the topic's acknowledged changes. */
     void whenCaughtUp(Runnable task) {
-        var unused = context.host().nearlyCaughtUp(topic).thenRunAsync(task, serialExecutor);
+        var _ = context.host().nearlyCaughtUp(topic).thenRunAsync(task, serialExecutor);
     }
 
     /**
@@ -237,7 +237,7 @@ public final class Dispatcher {
                     .filter(backlog -> prefetching > 0 || backlog.count(Status.BLOCKED) > 0)
                     .ifPresent(backlog -> {
                         Runnable remove = source.pipeline.acks.add(backlog, settlements);
-                        var unused = result.whenCompleteAsync((states, failure) -> remove.run(), serialExecutor);
+                        var _ = result.whenCompleteAsync((states, failure) -> remove.run(), serialExecutor);
                     });
         }
     }

@@ -180,7 +180,7 @@ public final class Dispatchers implements PendingAppends.Listener {
         CompletableFuture<Void> proposed = new CompletableFuture<>();
         context.host().holdUntil(topic, partition.partition(), proposed);
         return () -> {
-            var unused = QueueContext.all(awaitingAppends(topic)
+            var _ = QueueContext.all(awaitingAppends(topic)
                             .map(dispatcher -> dispatcher.nextStep(partition))
                             .toList())
                     .thenRun(() -> proposed.complete(null));
@@ -212,7 +212,7 @@ public final class Dispatchers implements PendingAppends.Listener {
         CompletableFuture<List<Optional<DeliveryState>>> result =
                 new Revivals(context, throttles).settle(topic, queue, settlements);
         if (dispatcher.isPresent()) {
-            var unused = dispatcher.get().settling(queue, settlements, result).thenRun(() -> proposed.complete(null));
+            var _ = dispatcher.get().settling(queue, settlements, result).thenRun(() -> proposed.complete(null));
         }
         return result;
     }

@@ -102,7 +102,7 @@ final class MemberLeases {
             // A drain must not end before the planner has seen these messages again.
             member.exhaustedPartitions.clear(queue.partition().partition());
             context.delivery().listener().releasedUndelivered(messages());
-            var unused = context.settleAll(topic, queue, share.released())
+            var _ = context.settleAll(topic, queue, share.released())
                     .whenCompleteAsync((done, failure) -> drop(), executor);
         }
 

@@ -124,7 +124,7 @@ final class PartitionSource {
         LeasePipeline.InFlight command = pipeline.add(proposal, leases);
         plainPlanner.endIsolationWait();
         Consumer<List<List<Granted>>> returnPermits = permits.spendOn(proposal.demands());
-        var unused = proposal.result()
+        var _ = proposal.result()
                 .whenCompleteAsync(
                         (granted, failure) -> {
                             returnPermits.accept(failure == null ? granted : List.of());
@@ -213,7 +213,7 @@ final class PartitionSource {
     private void awaitDownload(SegmentNotCachedException miss, BacklogSummary summary, CompletableFuture<?> released) {
         CompletableFuture<Void> nextAttempt = CompletableFuture.allOf(DownloadWaits.untilNextAttempt(miss), released);
         download = new AwaitedDownload(miss, summary, nextAttempt);
-        var unused = nextAttempt.whenComplete((done, failure) -> executor.wake());
+        var _ = nextAttempt.whenComplete((done, failure) -> executor.wake());
     }
 
     /**
@@ -251,7 +251,7 @@ final class PartitionSource {
         if (isInDoubt) {
             Set<Lease> leases =
                     command.proposal.demands().stream().map(LeaseDemand::lease).collect(Collectors.toSet());
-            var unused = context.host()
+            var _ = context.host()
                     .caughtUp()
                     .whenCompleteAsync((done, failure) -> releaseUndelivered(leases), executor);
         }

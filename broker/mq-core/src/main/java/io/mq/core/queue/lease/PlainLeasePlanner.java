@@ -146,7 +146,7 @@ final class PlainLeasePlanner {
             return 1;
         }
         long each = (summary.ready() + forecast.unread()) / Math.max(1, members.size());
-        return (int) Math.max(1, Math.min(each, QueueContext.MESSAGES_MAX));
+        return Math.clamp(each, 1, QueueContext.MESSAGES_MAX);
     }
 
     /**

@@ -134,7 +134,7 @@ final class SelectionIndex {
         try {
             if (tryRetest(scan) && isCursorBehind(scan) && scan.hasBudget()) {
                 examineSlice(scan);
-                var unused = tryRetest(scan);
+                var _ = tryRetest(scan);
             }
         } finally {
             if (heapBytes() > chargedBytes || isFull()) {

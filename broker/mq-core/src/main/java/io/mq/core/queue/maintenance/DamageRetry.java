@@ -72,7 +72,7 @@ final class DamageRetry {
                                 Stream.of(item),
                                 items.stream().skip(i + 1L).takeWhile(next -> isReportedLost(backlog, next)))
                         .toList();
-                position = lost.get(lost.size() - 1).end();
+                position = lost.getLast().end();
                 return new Copier(context)
                         .skipMissing(topic, backlog.id(), lost)
                         .thenApply(isDropped -> {
@@ -128,7 +128,7 @@ final class DamageRetry {
                 .toList();
         sweepPosition = items.size() < QueueContext.MESSAGES_MAX
                 ? NO_SWEEP
-                : items.get(items.size() - 1).end();
+                : items.getLast().end();
         return new Copier(context).skipMissing(topic, backlog.id(), lost).thenApply(isDropped -> true);
     }
 
@@ -170,7 +170,7 @@ final class DamageRetry {
                         || (item.rangeEnd().isEmpty() && context.records().isCached(item.content())))
                 .map(item -> new MessageSettlement(item.offset(), 0, SettlementAction.FREE))
                 .toList();
-        position = freed.get(freed.size() - 1).offset() + 1;
+        position = freed.getLast().offset() + 1;
         return context.settle(topic, backlog.id(), freed).thenApply(states -> true);
     }
 }

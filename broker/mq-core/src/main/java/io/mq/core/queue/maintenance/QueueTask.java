@@ -56,15 +56,14 @@ final class QueueTask {
     }
 
     private void run(Object subject, Supplier<CompletableFuture<Boolean>> step) {
-        var unused = progress.track(subject, () -> context.downloadAndSubmit(step))
-                .whenComplete((hasMore, failure) -> {
-                    if (failure != null) {
-                        AFTER_BACKOFF.execute(() -> running.remove(subject));
-                    } else if (hasMore) {
-                        run(subject, step);
-                    } else {
-                        running.remove(subject);
-                    }
-                });
+        var _ = progress.track(subject, () -> context.downloadAndSubmit(step)).whenComplete((hasMore, failure) -> {
+            if (failure != null) {
+                AFTER_BACKOFF.execute(() -> running.remove(subject));
+            } else if (hasMore) {
+                run(subject, step);
+            } else {
+                running.remove(subject);
+            }
+        });
     }
 }

@@ -100,7 +100,7 @@ abstract class LogScan {
     }
 
     private void scheduleTurn() {
-        var unused = CompletableFuture.runAsync(this::takeTurn, context::scan).exceptionally(failure -> {
+        var _ = CompletableFuture.runAsync(this::takeTurn, context::scan).exceptionally(failure -> {
             scanned.completeExceptionally(failure);
             return null;
         });

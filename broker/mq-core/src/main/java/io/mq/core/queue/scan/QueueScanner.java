@@ -90,7 +90,7 @@ abstract class QueueScanner {
     /** @param onEnd runs under the lock, with the result of the work, or false if it has failed */
     final void run(CompletableFuture<Boolean> work, Consumer<Boolean> onEnd) {
         isRunning = true;
-        var unused = work.whenCompleteAsync(
+        var _ = work.whenCompleteAsync(
                 (result, failure) -> {
                     synchronized (this) {
                         isRunning = false;
@@ -108,7 +108,7 @@ abstract class QueueScanner {
     /** Reads a segment before it leaves the cache again. Only a consumer's request repeats a failed download. */
     private void await(Topic topic, SegmentNotCachedException miss) {
         download = DownloadWaits.untilNextAttempt(miss);
-        var unused = download.thenRunAsync(
+        var _ = download.thenRunAsync(
                 () -> {
                     if (miss.ready().isDone() && !miss.ready().isCompletedExceptionally()) {
                         synchronized (this) {

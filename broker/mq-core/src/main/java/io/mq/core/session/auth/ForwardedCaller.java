@@ -31,29 +31,26 @@ public record ForwardedCaller(Identity identity, String address) {
     private static final String DENY_ONLY = "*";
 
     public static String encode(Identity identity, String address) {
-        List<String> parts;
-        if (identity instanceof Identity.Password user) {
-            parts = List.of("user", user.name());
-        } else if (identity instanceof Identity.Known user) {
-            parts = List.of("user", user.name());
-        } else if (identity instanceof Identity.Token token) {
-            parts = List.of("token", token.id());
-        } else if (identity instanceof Identity.Certified certified) {
-            parts = List.of(
-                    "certificate",
-                    certified.name(),
-                    Long.toString(certified.end().toEpochMilli()));
-        } else if (identity instanceof Identity.Named named) {
-            String end = Long.toString(named.end().toEpochMilli());
-            List<String> roles = new ArrayList<>(new TreeSet<>(named.roles()));
-            if (!named.denyOnlyRoles().isEmpty()) {
-                roles.add(DENY_ONLY);
-                roles.addAll(new TreeSet<>(named.denyOnlyRoles()));
+        List<String> parts = switch (identity) {
+            case Identity.Password user -> List.of("user", user.name());
+            case Identity.Known user -> List.of("user", user.name());
+            case Identity.Token token -> List.of("token", token.id());
+            case Identity.Certified certified ->
+                List.of(
+                        "certificate",
+                        certified.name(),
+                        Long.toString(certified.end().toEpochMilli()));
+            case Identity.Named named -> {
+                String end = Long.toString(named.end().toEpochMilli());
+                List<String> roles = new ArrayList<>(new TreeSet<>(named.roles()));
+                if (!named.denyOnlyRoles().isEmpty()) {
+                    roles.add(DENY_ONLY);
+                    roles.addAll(new TreeSet<>(named.denyOnlyRoles()));
+                }
+                yield List.of("name", named.name(), end, String.join(",", roles));
             }
-            parts = List.of("name", named.name(), end, String.join(",", roles));
-        } else {
-            parts = List.of("nobody");
-        }
+            case Identity.Nobody _ -> List.of("nobody");
+        };
         byte[] text = (address + SEPARATOR + String.join(SEPARATOR, parts)).getBytes(StandardCharsets.UTF_8);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text);
     }

@@ -81,7 +81,7 @@ public final class FeatureLevel implements StatePart {
     /** Sets the newest level. Use this only for an empty shard that is not shared with other nodes. */
     @StateMachineOnly
     public void beginWithNewest() {
-        var unused = raise(new RaiseLevelCommand(FeatureLevels.NEWEST));
+        var _ = raise(new RaiseLevelCommand(FeatureLevels.NEWEST));
     }
 
     @Override

@@ -28,7 +28,7 @@ public final class LogTail {
         }
 
         private long nextOffset() {
-            return batches.get(batches.size() - 1).nextOffset();
+            return batches.getLast().nextOffset();
         }
     }
 

@@ -71,7 +71,7 @@ public record LogSlice(
 
     /** Returns the offset after the last record. The slice must not be empty. */
     public long nextOffset() {
-        return batches.get(batches.size() - 1).nextOffset();
+        return batches.getLast().nextOffset();
     }
 
     public int sizeInBytes() {

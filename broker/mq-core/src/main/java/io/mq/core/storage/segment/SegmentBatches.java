@@ -61,7 +61,7 @@ final class SegmentBatches {
                 // Return the intact batches. The next read starts at the corrupt batch and reports it.
                 break;
             }
-            expected = batches.get(batches.size() - 1).nextOffset();
+            expected = batches.getLast().nextOffset();
             at += bounded;
         }
         return batches;

@@ -88,7 +88,7 @@ class ConsistentCutTest {
     }
 
     private CompletableFuture<Boolean> commandAfterCutInFirstShard() throws InterruptedException {
-        var unused = submitCut(0, 1);
+        var _ = submitCut(0, 1);
         CompletableFuture<Boolean> later = shards.get(0).journal().submit(new BarrierCommand());
         assertThat(readings.tryAcquire(20, 1, TimeUnit.MINUTES))
                 .as("the shard waits")

@@ -236,7 +236,7 @@ final class CleanerFixture implements AutoCloseable {
                     .messages();
             assertThat(page).as("messages from offset %d", next).isNotEmpty();
             all.addAll(page);
-            next = page.get(page.size() - 1).offset() + 1;
+            next = page.getLast().offset() + 1;
         }
         return all;
     }

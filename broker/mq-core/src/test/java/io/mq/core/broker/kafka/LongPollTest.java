@@ -291,7 +291,7 @@ class LongPollTest {
                 assertThat(partition.count() <= 1 || partition.sizeInBytes() <= partition.bytesMax)
                         .isTrue();
                 received.addAll(offsets(partition));
-                next = partition.endOfGap().orElseGet(() -> received.get(received.size() - 1) + 1);
+                next = partition.endOfGap().orElseGet(() -> received.getLast() + 1);
             }
             assertThat(received).isEqualTo(expected);
         });

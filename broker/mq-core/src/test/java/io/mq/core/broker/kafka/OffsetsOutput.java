@@ -101,6 +101,6 @@ public final class OffsetsOutput implements FetchOutput {
 
     @Override
     public void onCancel(Runnable action) {
-        var unused = disconnected.thenRun(action);
+        var _ = disconnected.thenRun(action);
     }
 }

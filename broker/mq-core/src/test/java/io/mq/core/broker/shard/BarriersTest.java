@@ -125,7 +125,7 @@ class BarriersTest {
                         refusal -> assertThat(refusal.reason()).isEqualTo(Reason.NOT_LEADER));
         refusesAtOnce = false;
         CompletableFuture<Void> next = barriers.pass();
-        submitted.get(submitted.size() - 1).complete(true);
+        submitted.getLast().complete(true);
         assertThat(next).succeedsWithin(Duration.ofSeconds(10));
     }
 }

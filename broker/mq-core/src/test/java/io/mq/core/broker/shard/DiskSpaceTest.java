@@ -169,7 +169,7 @@ class DiskSpaceTest {
         Awaitility.await().until(() -> fixture.broker().status().usableDiskBytes() == 2 << 20);
         BrokerException refusal = catchThrowableOfType(BrokerException.class, () -> {
             for (int i = 0; i < 20; i++) {
-                var unused = fixture.broker()
+                var _ = fixture.broker()
                         .publisher()
                         .publish(BrokerFixture.request("t", Records.record("x".repeat(100_000))));
             }

@@ -105,7 +105,7 @@ class RecoveryTest {
 
     @Test
     void missingNewestSegmentIsRejected() throws IOException {
-        Path newest = segments().get(segments().size() - 1);
+        Path newest = segments().getLast();
         disk.delete(newest);
         StartupException refusal = refusal(disk, store.load());
         assertThat(refusal.failure()).isEqualTo(StartupFailure.CORRUPT_DATA);

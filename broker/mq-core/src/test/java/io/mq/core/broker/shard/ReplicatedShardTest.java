@@ -194,7 +194,7 @@ class ReplicatedShardTest {
     @Timeout(value = 30, unit = TimeUnit.MINUTES) // Takes several minutes on a busy machine.
     void replicasAreIdenticalAndContainAllAcknowledgedData() throws Exception {
         Seeds.forEachInParallel(SEEDS, random -> {
-            var unused = run(random);
+            var _ = run(random);
         });
     }
 

@@ -435,7 +435,7 @@ final class Workload {
     private void submitBurst(ShardDataFixture fixture) {
         Journal journal = fixture.data().journal();
         CompletableFuture<Void> isComplete = new CompletableFuture<>();
-        var unused = journal.view(position -> isComplete.join());
+        var _ = journal.view(position -> isComplete.join());
         for (Command<?> command : burst) {
             inFlight.add(journal.submit(command).thenRun(expected::removeFirst));
         }

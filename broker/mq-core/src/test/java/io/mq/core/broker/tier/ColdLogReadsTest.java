@@ -95,7 +95,7 @@ class ColdLogReadsTest extends ColdTopicFixture {
         RecordingSubscriber member = subscribe("g", StartPosition.EARLIEST);
         CompletableFuture<Fetched> cold = fetch(0);
         for (int i = 0; i < 20; i++) {
-            var unused = broker().searches().search(query(1, ""), Window.ALL, Direction.OLDEST);
+            var _ = broker().searches().search(query(1, ""), Window.ALL, Direction.OLDEST);
             assertThat(broker().searches()
                             .tail(query(2, ""), 2, Duration.ZERO)
                             .join()

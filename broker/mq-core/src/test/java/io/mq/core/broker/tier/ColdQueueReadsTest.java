@@ -222,7 +222,7 @@ class ColdQueueReadsTest extends ColdTopicFixture {
 
             @Override
             public void take(LeasedBatch batch) {
-                var unused = batch.open().thenAccept(received::addAll);
+                var _ = batch.open().thenAccept(received::addAll);
             }
 
             @Override

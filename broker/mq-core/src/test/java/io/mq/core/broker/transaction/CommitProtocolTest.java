@@ -109,7 +109,7 @@ class CommitProtocolTest {
     void leadersFinishAfterACrashAtEachStep(int commands) throws IOException {
         try (SimulatedShards cluster = new SimulatedShards(new Random(1))) {
             cluster.create("out", 3);
-            var unused = cluster.startNode().transactions.transact(USER, toPartitions(1, 0, 1, 2));
+            var _ = cluster.startNode().transactions.transact(USER, toPartitions(1, 0, 1, 2));
             assertThat(cluster.deliver(commands)).isEqualTo(commands);
             cluster.loseAll();
 
@@ -125,7 +125,7 @@ class CommitProtocolTest {
         try (SimulatedShards cluster = new SimulatedShards(new Random(1))) {
             cluster.create("out", 3);
             TransactionRequest request = toPartitions(1, 0, 1, 2);
-            var unused = cluster.startNode().transactions.transact(USER, request);
+            var _ = cluster.startNode().transactions.transact(USER, request);
             cluster.deliver(2);
             cluster.loseAll();
             TransactionOperations other = cluster.startNode().transactions;
@@ -422,7 +422,7 @@ class CommitProtocolTest {
             }
 
             private void watch(CompletableFuture<TransactionState> response) {
-                var unused = response.thenAccept(this::learn).exceptionally(failure -> {
+                var _ = response.thenAccept(this::learn).exceptionally(failure -> {
                     Reason reason =
                             Failures.toBrokerException(failure, "transfer").reason();
                     seen.add(reason.name());

@@ -282,7 +282,7 @@ public final class ModelTopic {
                     .takeWhile(ModelMessage::mayBeDestroyed)
                     .toList();
             if (!destroyed.isEmpty()) {
-                lostEnd(partition, destroyed.get(destroyed.size() - 1).offset);
+                lostEnd(partition, destroyed.getLast().offset);
             }
         }
         for (ModelMessage message : messages.values()) {

@@ -50,9 +50,12 @@ final class ClassRewriter {
             "java/util/concurrent/\\w*(Future\\.get|Queue\\.take)\\(.*",
             "java/util/concurrent/CompletableFuture\\.(\\w+Async|delayedExecutor)(?!.*Executor;\\)).*"));
 
-    private static final SimpleRemapper POOLS = new SimpleRemapper(Map.of(
-            Type.getInternalName(ThreadPoolExecutor.class), Type.getInternalName(SimulatedExecutor.class),
-            Type.getInternalName(ScheduledThreadPoolExecutor.class), Type.getInternalName(SimulatedExecutor.class)));
+    private static final SimpleRemapper POOLS = new SimpleRemapper(
+            Opcodes.ASM9,
+            Map.of(
+                    Type.getInternalName(ThreadPoolExecutor.class), Type.getInternalName(SimulatedExecutor.class),
+                    Type.getInternalName(ScheduledThreadPoolExecutor.class),
+                            Type.getInternalName(SimulatedExecutor.class)));
 
     private ClassRewriter() {}
 

@@ -202,8 +202,9 @@ public final class Scheduler {
     }
 
     /** Leaves the monitor that the task entered last. */
+    @SuppressWarnings("ReferenceEquality") // A monitor is an identity.
     void exit() {
-        Object monitor = running.monitors.remove(running.monitors.size() - 1);
+        Object monitor = running.monitors.removeLast();
         for (Object held : running.monitors) {
             if (held == monitor) {
                 return;

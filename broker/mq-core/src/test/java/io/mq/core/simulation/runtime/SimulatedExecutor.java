@@ -94,7 +94,7 @@ public class SimulatedExecutor extends AbstractExecutorService implements Schedu
 
     @Override
     public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
-        var unused = schedule(new FutureTask<>(task), delay, unit);
+        var _ = schedule(new FutureTask<>(task), delay, unit);
         return null;
     }
 
@@ -107,7 +107,7 @@ public class SimulatedExecutor extends AbstractExecutorService implements Schedu
     public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long delay, long period, TimeUnit unit) {
         Runnable repeating = () -> {
             task.run();
-            var unused = scheduleWithFixedDelay(task, period, period, unit);
+            var _ = scheduleWithFixedDelay(task, period, period, unit);
         };
         return schedule(repeating, delay, unit);
     }

@@ -148,12 +148,12 @@ public final class Callbacks {
             @Override
             public void completeIfResolved() {
                 if (internal.isDone()) {
-                    CompletableFuture<Boolean> unused = internal.handle((value, failure) ->
+                    CompletableFuture<Boolean> _ = internal.handle((value, failure) ->
                             failure == null ? complete(value) : completeExceptionally(Errors.of(failure)));
                 }
             }
         };
-        CompletableFuture<T> unused =
+        CompletableFuture<T> _ =
                 internal.whenComplete((value, failure) -> responses.execute(exposed::completeIfResolved));
         return exposed;
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /** A cache of reference-counted gRPC channels, one per server address. Thread-safe. */
+@SuppressWarnings("ReferenceEquality") // A channel is an identity.
 public final class Channels {
 
     private final Function<String, ManagedChannel> connector;

@@ -114,7 +114,7 @@ public final class ClientLoop implements Executor {
 
     /** Schedules a task, and runs {@code ifStopped} instead if the event loop stops first. */
     void after(Duration delay, Runnable task, Runnable ifStopped) {
-        var unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS).addListener(scheduled -> {
+        var _ = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS).addListener(scheduled -> {
             if (scheduled.isCancelled()) {
                 ifStopped.run();
             }
@@ -131,7 +131,7 @@ public final class ClientLoop implements Executor {
     public Pauses pauses() {
         if (pauses == null) {
             pauses = new Pauses(System.nanoTime());
-            Timer unused = every(Pauses.TICK, () -> pauses.tick(System.nanoTime()));
+            Timer _ = every(Pauses.TICK, () -> pauses.tick(System.nanoTime()));
         }
         return pauses;
     }

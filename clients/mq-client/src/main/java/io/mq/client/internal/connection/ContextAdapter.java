@@ -36,7 +36,7 @@ final class ContextAdapter {
             ClientLoop.clearThreadLocals();
         };
         caller.addListener(listener, Runnable::run);
-        var unused = response.whenComplete((value, failure) -> caller.removeListener(listener));
+        var _ = response.whenComplete((value, failure) -> caller.removeListener(listener));
         copy.run(() -> start.accept(withEarlierDeadline(options, caller.getDeadline())));
     }
 

@@ -61,7 +61,7 @@ public final class IdempotentCall<Q, A> {
     }
 
     private void send(boolean mayHaveSucceeded) {
-        var unused = Unary.callInternally(connection, method, request, true).whenComplete((response, failure) -> {
+        var _ = Unary.callInternally(connection, method, request, true).whenComplete((response, failure) -> {
             if (failure == null) {
                 result.complete(response);
                 return;

@@ -17,6 +17,7 @@ import java.util.Set;
  *
  * <p>Confined to the event loop, except for {@link #channel}.
  */
+@SuppressWarnings("ReferenceEquality") // A channel is an identity.
 public final class Route {
 
     /**
@@ -100,7 +101,7 @@ public final class Route {
         }
         waiting.add(task);
         if (waiting.size() == 1) {
-            ClientLoop.Timer unused = loop.after(FIRST_WAIT, this::stopWaiting);
+            ClientLoop.Timer _ = loop.after(FIRST_WAIT, this::stopWaiting);
         }
     }
 

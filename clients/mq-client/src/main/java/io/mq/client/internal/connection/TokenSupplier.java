@@ -87,7 +87,7 @@ final class TokenSupplier {
                 running = null;
             }
             // An interrupt was meant for the supplier, not for the thread's next task.
-            var unused = Thread.interrupted();
+            var _ = Thread.interrupted();
         }
     }
 

@@ -69,7 +69,7 @@ public final class Unary {
         CompletableFuture<A> outcome = new CompletableFuture<>();
         Runnable retry =
                 Context.current().wrap(() -> attempt(connection, method, request, options, isRepeatable, response));
-        var unused = outcome.whenComplete((value, failure) -> {
+        var _ = outcome.whenComplete((value, failure) -> {
             if (failure == null) {
                 response.complete(value);
                 return;
@@ -119,6 +119,7 @@ public final class Unary {
     }
 
     /** A frozen leader keeps its connections open, so the call would otherwise last until its deadline. */
+    @SuppressWarnings("ReferenceEquality") // A channel is an identity.
     public static void cancelOnReroute(
             Connection connection, ManagedChannel channel, ClientCall<?, ?> call, CompletableFuture<?> response) {
         Route.RouteListener listener = unresponsive -> {
@@ -127,7 +128,7 @@ public final class Unary {
             }
         };
         connection.route().add(listener);
-        var unused = response.whenCompleteAsync(
+        var _ = response.whenCompleteAsync(
                 (value, failure) -> connection.route().remove(listener), connection.loop());
     }
 

@@ -137,7 +137,7 @@ public final class Committer {
         long due = lock.get(() -> partition.processed > partition.commitRequested ? partition.processed : -1);
         if (due >= 0 && streams.canCommit(partition.partition)) {
             // A failure can be ignored, because the next commit covers the same messages.
-            CompletableFuture<Long> unused = commit(partition, due);
+            var _ = commit(partition, due);
         }
     }
 
@@ -167,7 +167,7 @@ public final class Committer {
     }
 
     private void sendLater(Pending commit, Duration delay) {
-        ClientLoop.Timer unused = connection.loop().after(delay, () -> {
+        ClientLoop.Timer _ = connection.loop().after(delay, () -> {
             if (commits.isUnsent(commit)) {
                 send(commit);
             }

@@ -272,7 +272,7 @@ public final class ConsumeSession
      */
     void progressed(TopicPartition partition) {
         if (config.group().isPresent() && unreportedPartitions.add(partition) && unreportedPartitions.size() == 1) {
-            ClientLoop.Timer unused = connection.loop().after(PROGRESS_DELAY, this::reportProgress);
+            ClientLoop.Timer _ = connection.loop().after(PROGRESS_DELAY, this::reportProgress);
         }
     }
 
@@ -418,7 +418,7 @@ public final class ConsumeSession
         CompletableFuture<Void> departure = ConsumeCall.departure(stream, connection.loop(), ConsumeCall.LEAVE_TIMEOUT);
         stream.close(why, true);
         if (isClosing) {
-            var unused = departure.thenRun(() -> ended.complete(null));
+            var _ = departure.thenRun(() -> ended.complete(null));
         } else {
             ended.completeExceptionally(why);
         }

@@ -150,7 +150,7 @@ public final class ListenerDispatcher {
                         "A listener failed on " + message + ", which will be redelivered in " + delay,
                         e);
                 ConsumedBatch rest = batch.part(message.offset(), batch.nextOffset());
-                ClientLoop.Timer unused =
+                ClientLoop.Timer _ =
                         connection.loop().after(delay, () -> executor.execute(() -> resume(partition, rest, backoff)));
                 return;
             }

@@ -28,7 +28,6 @@ public final class BuilderPool {
     }
 
     /** Returns a builder to the pool. The builder must be empty. */
-    @SuppressWarnings("unused") // If the pool is full, the builder is simply discarded.
     void release(BatchBuilder builder) {
         boolean kept = builders.offer(builder);
     }

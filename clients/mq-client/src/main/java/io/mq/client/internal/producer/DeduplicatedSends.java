@@ -115,19 +115,18 @@ final class DeduplicatedSends {
             boolean wasUncertain = batch.uncertain;
             batch.uncertain = true;
             CompletableFuture<List<Published>> call = batch.count() == 1 ? publish() : transact();
-            var unused =
-                    call.whenComplete((results, failure) -> connection.loop().later(() -> {
-                        if (isAbandoned()) {
-                            return;
-                        }
-                        if (failure == null) {
-                            stored(results);
-                        } else {
-                            MqException why = Errors.of(failure);
-                            batch.uncertain = wasUncertain || why.isOutcomeUnknown();
-                            failed(why);
-                        }
-                    }));
+            var _ = call.whenComplete((results, failure) -> connection.loop().later(() -> {
+                if (isAbandoned()) {
+                    return;
+                }
+                if (failure == null) {
+                    stored(results);
+                } else {
+                    MqException why = Errors.of(failure);
+                    batch.uncertain = wasUncertain || why.isOutcomeUnknown();
+                    failed(why);
+                }
+            }));
         }
 
         /** Leaves a key's partition to the server, because an idle stream reports added partitions too late. */

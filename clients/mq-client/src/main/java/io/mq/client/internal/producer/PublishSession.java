@@ -152,7 +152,7 @@ final class PublishSession implements PublishCall.Owner, ReconnectingStream.Owne
     /** Runs the task after the delay, unless the current stream has ended by then. */
     void whileStreaming(Duration delay, Runnable task) {
         PublishCall currentCall = stream.currentCall();
-        ClientLoop.Timer unused = connection.loop().after(delay, () -> {
+        ClientLoop.Timer _ = connection.loop().after(delay, () -> {
             if (currentCall == stream.currentCall()) {
                 task.run();
             }

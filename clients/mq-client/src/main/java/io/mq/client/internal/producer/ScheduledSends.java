@@ -102,7 +102,7 @@ public final class ScheduledSends {
         return report(call, () -> {
             onResponse.run();
             // The call is complete, so the span ends before the application's future completes.
-            CompletableFuture<PublishResponse> unused = call.whenComplete((response, failure) -> {
+            CompletableFuture<PublishResponse> _ = call.whenComplete((response, failure) -> {
                 if (failure == null) {
                     span.stored(response.getPartition(), response.getOffset());
                 } else {
@@ -120,7 +120,7 @@ public final class ScheduledSends {
     private CompletableFuture<PublishResponse> publishOnLoop(PublishRequest request) {
         CompletableFuture<PublishResponse> call = publish(request);
         if (call instanceof CallbackFuture<PublishResponse> exposed) {
-            var unused = exposed.resolved().whenComplete((response, failure) -> exposed.completeIfResolved());
+            var _ = exposed.resolved().whenComplete((response, failure) -> exposed.completeIfResolved());
         }
         return call;
     }
@@ -139,7 +139,7 @@ public final class ScheduledSends {
             return null;
         });
         inFlight.add(reported);
-        CompletableFuture<Void> unused = reported.thenRun(() -> inFlight.remove(reported));
+        CompletableFuture<Void> _ = reported.thenRun(() -> inFlight.remove(reported));
         return outcome;
     }
 

@@ -99,7 +99,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
 
     /** Opens the streams. The returned future fails if no stream opens within the deadline. */
     public CompletableFuture<Void> start() {
-        var unused = first.start().exceptionally(failure -> {
+        var _ = first.start().exceptionally(failure -> {
             if (!isAnyStreaming()) {
                 started.completeExceptionally(failure);
             }
@@ -111,7 +111,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
 
     private void whileStarting(Duration delay, Runnable task) {
         var timer = connection.loop().after(delay, task);
-        var unused = started.whenComplete((done, failure) -> timer.cancel());
+        var _ = started.whenComplete((done, failure) -> timer.cancel());
     }
 
     private void lookUpLayout() {
@@ -120,7 +120,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
         } else if (layout.shards == 0) {
             LayoutLookup lookup = new LayoutLookup(config.topic(), connection, this);
             lookup.start();
-            var unused = started.whenComplete((done, failure) -> lookup.close());
+            var _ = started.whenComplete((done, failure) -> lookup.close());
         }
     }
 
@@ -155,7 +155,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
             if (target == null) {
                 target = pipeline(shard, connection.forShard(shard));
                 pipelines.put(shard, target);
-                CompletableFuture<Void> unused = target.start();
+                var _ = target.start();
             }
             target.growTo(senders.length);
             pipelineByPartition[partition] = target;
@@ -285,7 +285,7 @@ public final class ShardPipelines implements PublishPipeline.Owner {
     public void cancelAfter(Duration atMost, CompletableFuture<?> future) {
         connection.loop().execute(() -> {
             var timer = connection.loop().after(atMost, () -> future.cancel(false));
-            var unused = future.whenComplete((done, failure) -> timer.cancel());
+            var _ = future.whenComplete((done, failure) -> timer.cancel());
         });
     }
 

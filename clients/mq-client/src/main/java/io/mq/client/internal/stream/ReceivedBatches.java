@@ -73,6 +73,6 @@ public record ReceivedBatches(TopicPartition partition, long generation, long fr
 
     /** Returns the offset after the last record. */
     public long nextOffset() {
-        return batches.isEmpty() ? fromOffset : batches.get(batches.size() - 1).nextOffset();
+        return batches.isEmpty() ? fromOffset : batches.getLast().nextOffset();
     }
 }

@@ -233,6 +233,7 @@ public final class ReconnectingStream<C extends ReconnectingStream.Call> {
         abandonedCallNanos.removeIf(nanos -> System.nanoTime() - nanos > ABANDONED_CALL_LIFETIME.toNanos());
     }
 
+    @SuppressWarnings("ReferenceEquality") // A channel is an identity.
     private void reroute(ManagedChannel unresponsive) {
         boolean mayStay = channel == connection.channel()
                 || (channel == connection.bootstrap() && !owner.prefersDirectConnection());

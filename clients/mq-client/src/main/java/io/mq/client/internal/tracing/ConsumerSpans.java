@@ -70,7 +70,6 @@ record ConsumerSpans(Tracer tracer, ConsumerConfig config) {
         }
     }
 
-    @SuppressWarnings("try") // The try block never refers to the scope.
     void process(ConsumedMessage message, MessageListener listener) throws Exception {
         SpanBuilder builder = Conventions.process(tracer, message.topic(), TraceHeaders.read(message));
         Span span = start(Conventions.withMessage(builder, message.partition(), message.offset()));
@@ -87,7 +86,7 @@ record ConsumerSpans(Tracer tracer, ConsumerConfig config) {
     void commit(Set<TopicPartition> partitions, CompletableFuture<Void> outcome) {
         String topic = onlyTopic(partitions.stream().map(TopicPartition::topic));
         Span span = start(Conventions.span(tracer, "settle", "commit", topic));
-        CompletableFuture<Void> unused = outcome.whenComplete((done, failure) -> {
+        CompletableFuture<Void> _ = outcome.whenComplete((done, failure) -> {
             Conventions.recordOutcome(span, failure);
             span.end();
         });

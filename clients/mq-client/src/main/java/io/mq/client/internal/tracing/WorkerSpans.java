@@ -29,7 +29,6 @@ final class WorkerSpans {
         this.config = config;
     }
 
-    @SuppressWarnings("try") // The try block never refers to the scope.
     void process(Tracer tracer, LeasedMessage message, QueueListener listener) throws Exception {
         SpanContext creation = TraceHeaders.read(message.headers()::get);
         Span span = start(Conventions.process(tracer, message.topic(), creation), message);

@@ -111,7 +111,7 @@ public final class PendingTransaction {
     }
 
     public void whenTransacted(Runnable action) {
-        var unused = success.thenRun(action);
+        var _ = success.thenRun(action);
     }
 
     public synchronized void addOffsets(

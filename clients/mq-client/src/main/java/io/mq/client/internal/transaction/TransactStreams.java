@@ -86,15 +86,15 @@ final class TransactStreams {
     /** Returns empty if the request needs a unary call. */
     private static Optional<TransactStreamRequest> wrap(Object request) {
         TransactStreamRequest.Builder wrapped = TransactStreamRequest.newBuilder();
-        if (request instanceof TransactRequest transact
-                && transact.getOffsetsList().stream().allMatch(TransactionOffset::hasGeneration)) {
-            wrapped.setTransact(transact);
-        } else if (request instanceof PrepareTransactionRequest prepare) {
-            wrapped.setPrepare(prepare);
-        } else if (request instanceof DecideTransactionRequest decide) {
-            wrapped.setDecide(decide);
-        } else {
-            return Optional.empty();
+        switch (request) {
+            case TransactRequest transact
+            when transact.getOffsetsList().stream().allMatch(TransactionOffset::hasGeneration) ->
+                wrapped.setTransact(transact);
+            case PrepareTransactionRequest prepare -> wrapped.setPrepare(prepare);
+            case DecideTransactionRequest decide -> wrapped.setDecide(decide);
+            default -> {
+                return Optional.empty();
+            }
         }
         return Optional.of(wrapped.build()).filter(built -> built.getSerializedSize() <= REQUEST_BYTES_MAX);
     }
@@ -135,6 +135,7 @@ final class TransactStreams {
                 : CompletableFuture.failedFuture(failure);
     }
 
+    @SuppressWarnings("ReferenceEquality") // A channel is an identity.
     private Optional<Stream> acquire() {
         long now = System.nanoTime();
         if (isClosed || now - busyUntilNanos >= 0 || now - pausedUntilNanos < 0) {

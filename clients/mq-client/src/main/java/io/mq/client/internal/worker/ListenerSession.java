@@ -198,7 +198,7 @@ public final class ListenerSession extends WorkerSession {
     public void finish(Duration atMost) {
         threads.stop();
         connection.loop().later(() -> {
-            ClientLoop.Timer unused = connection.loop().after(atMost, () -> shutDown(Errors.closed("the worker")));
+            ClientLoop.Timer _ = connection.loop().after(atMost, () -> shutDown(Errors.closed("the worker")));
             closing = true;
             leases.dropAllUnstarted();
             advance();
@@ -210,7 +210,7 @@ public final class ListenerSession extends WorkerSession {
         idleCheck.cancel();
         threads.close();
         if (closing) {
-            var unused = departure.thenRun(() -> reports.afterAll(() -> ended.complete(null)));
+            var _ = departure.thenRun(() -> reports.afterAll(() -> ended.complete(null)));
         } else {
             reports.afterAll(() -> ended.completeExceptionally(why));
         }

@@ -61,7 +61,7 @@ final class PrefetchBuffer {
                 ? new PrefetchWindow(0, 0)
                 : new PrefetchWindow(messagesMin, messagesMax);
         // The server sends nothing without byte credit, and refuses credit that overflows.
-        this.bytesMax = Math.max(1, Math.min(bytesMax, Long.MAX_VALUE / 4));
+        this.bytesMax = Math.clamp(bytesMax, 1, Long.MAX_VALUE / 4);
         this.wakeLoop = wakeLoop;
     }
 

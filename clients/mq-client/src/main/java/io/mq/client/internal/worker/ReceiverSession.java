@@ -335,7 +335,7 @@ public final class ReceiverSession extends WorkerSession {
                     .forEach(lease -> leases.settle(
                             lease, lease.message.attempt() == 1 ? lease.adapt(redelivery) : HeldLeases.RELEASE));
             pauses++;
-            ClientLoop.Timer unused = connection.loop().after(PAUSE_AFTER_REFUSAL, () -> {
+            ClientLoop.Timer _ = connection.loop().after(PAUSE_AFTER_REFUSAL, () -> {
                 pauses--;
                 advance();
             });
@@ -460,7 +460,7 @@ public final class ReceiverSession extends WorkerSession {
         if (period != null || !buffer.isMeasuring() || stream.isClosed()) {
             return;
         }
-        ClientLoop.Timer unused = connection.loop().after(PrefetchWindow.WORK, buffer::endRampUp);
+        ClientLoop.Timer _ = connection.loop().after(PrefetchWindow.WORK, buffer::endRampUp);
         period = connection.loop().after(PrefetchWindow.PERIOD, () -> {
             period = null;
             if (buffer.endPeriod()) {
@@ -505,7 +505,7 @@ public final class ReceiverSession extends WorkerSession {
             closeTimeout.cancel();
         }
         if (closing) {
-            var unused = departure.thenRun(() -> ended.complete(null));
+            var _ = departure.thenRun(() -> ended.complete(null));
         } else {
             stopPolls(why);
             ended.completeExceptionally(why);

@@ -310,7 +310,7 @@ final class Settler {
         }
         frame.queue.isBlocked = true;
         due.remove(frame.queue);
-        ClientLoop.Timer unused = connection.loop().after(frame.queue.retry.after(transientFailure), () -> {
+        ClientLoop.Timer _ = connection.loop().after(frame.queue.retry.after(transientFailure), () -> {
             free(frame.queue);
             onRetry.run();
         });

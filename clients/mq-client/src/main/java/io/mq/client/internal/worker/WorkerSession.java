@@ -171,7 +171,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
     public void routeChanged(Runnable restart) {
         ConsumeCall call = stream.currentCall();
         long responsesBefore = responses;
-        ClientLoop.Timer unused = connection.loop().after(FORMER_ROUTE_WAIT, () -> {
+        ClientLoop.Timer _ = connection.loop().after(FORMER_ROUTE_WAIT, () -> {
             if (call == stream.currentCall() && responses == responsesBefore) {
                 restart.run();
             }
@@ -185,7 +185,7 @@ public abstract class WorkerSession implements ConsumeCall.Owner, ReconnectingSt
             cancel.run();
         } else {
             call.detach();
-            ClientLoop.Timer unused = connection.loop().after(DETACH_WAIT, cancel);
+            var _ = connection.loop().after(DETACH_WAIT, cancel);
         }
     }
 

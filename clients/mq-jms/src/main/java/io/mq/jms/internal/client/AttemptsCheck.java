@@ -34,7 +34,7 @@ public final class AttemptsCheck {
         if (!started.add(new Check(group, wanted))) {
             return;
         }
-        var unused = client.admin().describeGroup(group).whenComplete((description, failure) -> {
+        var _ = client.admin().describeGroup(group).whenComplete((description, failure) -> {
             if (failure != null) {
                 LOG.log(
                         Level.INFO,

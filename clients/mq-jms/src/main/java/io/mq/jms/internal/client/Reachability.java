@@ -92,7 +92,7 @@ public final class Reachability {
         watchers.add(watcher);
         if (isWatching.compareAndSet(false, true)) {
             long millis = options.number(Option.REQUEST_TIMEOUT_MILLIS);
-            var unused = timer.scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
+            var _ = timer.scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -104,7 +104,7 @@ public final class Reachability {
         if (watchers.isEmpty()) {
             return;
         }
-        var unused = probe().whenComplete((page, failure) -> {
+        var _ = probe().whenComplete((page, failure) -> {
             if (failure == null) {
                 periodicFailures.set(0);
             } else if (periodicFailures.incrementAndGet() == FAILURES_REPORTED_AT) {

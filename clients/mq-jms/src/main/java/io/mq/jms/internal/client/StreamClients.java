@@ -32,7 +32,7 @@ final class StreamClients {
         Entry entry = reserveStream();
         try {
             T stream = open.apply(entry.client);
-            var unused = ended.apply(stream).whenComplete((nothing, failure) -> entry.freeStreams.release());
+            var _ = ended.apply(stream).whenComplete((nothing, failure) -> entry.freeStreams.release());
             return stream;
         } catch (RuntimeException e) {
             entry.freeStreams.release();

@@ -1,6 +1,5 @@
 package io.mq.jms.internal.client;
 
-import java.security.PrivilegedAction;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -30,16 +29,18 @@ public final class Threads {
 
     /**
      * Returns a factory for threads that may outlive the application that starts them. A thread would otherwise retain
-     * that application through its context class loader, inherited thread locals and access control context.
+     * that application through its context class loader and inherited thread locals.
      */
-    @SuppressWarnings("removal") // Before Java 24, only doPrivileged keeps the callers out of that context.
     public static ThreadFactory detached(String name) {
-        return task -> java.security.AccessController.doPrivileged((PrivilegedAction<Thread>) () -> {
-            Thread thread = new Thread(null, task, name, 0, false);
-            thread.setDaemon(true);
+        return task -> {
+            Thread thread = Thread.ofPlatform()
+                    .name(name)
+                    .daemon()
+                    .inheritInheritableThreadLocals(false)
+                    .unstarted(task);
             thread.setContextClassLoader(Threads.class.getClassLoader());
             return thread;
-        });
+        };
     }
 
     /** Runs a task on a detached thread and waits for it, so that the threads that it starts are detached too. */

@@ -37,7 +37,7 @@ final class ClosedConsumers {
     static void add(Consumers session, MqConsumer consumer, Source source, String selector) {
         Closed closed = new Closed(consumer, session, session.acknowledgements.findTransaction(), selector);
         if (BY_SOURCE.put(source, closed) == null) {
-            var unused = source.receiver()
+            var _ = source.receiver()
                     .ended()
                     .whenComplete((nothing, failure) -> BY_SOURCE.remove(source).leaveSession());
         }

@@ -100,7 +100,7 @@ public final class Consumers {
     BooleanSupplier previousAcknowledgedOr(BooleanSupplier isCancelled) {
         CompletableFuture<?> previous = acknowledgements.previous();
         if (!previous.isDone()) {
-            var unused = previous.thenRun(monitor::signal);
+            var _ = previous.thenRun(monitor::signal);
         }
         return () -> previous.isDone() || isCancelled.getAsBoolean();
     }

@@ -88,7 +88,7 @@ final class MessageReader {
 
     private void release(LeasedMessage leased) {
         if (leased != null) {
-            var unused = source.receiver().settle(List.of(leased), SettleException.release());
+            var _ = source.receiver().settle(List.of(leased), SettleException.release());
         }
     }
 }

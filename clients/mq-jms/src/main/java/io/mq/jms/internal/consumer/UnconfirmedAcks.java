@@ -40,6 +40,7 @@ final class UnconfirmedAcks {
         messages.forEach(message -> add(receiver.ackInBackground(message, isLazy()), message.topic()));
     }
 
+    @SuppressWarnings("ReferenceEquality") // A batch is an identity.
     synchronized void add(CompletableFuture<?> batch, String topic) {
         if (batch != lastBatch) {
             lastBatch = batch;

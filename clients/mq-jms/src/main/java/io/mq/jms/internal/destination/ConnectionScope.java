@@ -115,7 +115,7 @@ public final class ConnectionScope {
         }
         if (record == null) {
             record = JmsErrors.call(() -> shared.openRecord(options.number(Option.MAX_ATTEMPTS)));
-            var unused = record.ended().exceptionally(failure -> {
+            var _ = record.ended().exceptionally(failure -> {
                 loss = failure;
                 report(failure);
                 return null;
@@ -140,7 +140,7 @@ public final class ConnectionScope {
         if (condition.isDone()) {
             release(action);
         } else {
-            var unused = condition.whenCompleteAsync((result, failure) -> release(action), cleanup);
+            var _ = condition.whenCompleteAsync((result, failure) -> release(action), cleanup);
         }
     }
 

@@ -186,7 +186,7 @@ public final class Sources implements TemporaryOwner {
 
     private Source track(Source source) {
         active.add(source);
-        var unused = source.receiver().ended().whenComplete((nothing, failure) -> {
+        var _ = source.receiver().ended().whenComplete((nothing, failure) -> {
             active.remove(source);
             if (failure != null && source.isOpen()) {
                 scope.report(failure);

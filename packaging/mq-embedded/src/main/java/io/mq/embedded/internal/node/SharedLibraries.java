@@ -112,6 +112,7 @@ final class SharedLibraries {
     }
 
     /** Leaves out the threads that start and close brokers, which may be waiting for this class's lock. */
+    @SuppressWarnings("ReferenceEquality") // A class loader is an identity.
     private static boolean belongsToBroker(Thread thread) {
         return thread.getContextClassLoader() == SharedLibraries.class.getClassLoader()
                 && !thread.getName().equals(Thread.currentThread().getName());

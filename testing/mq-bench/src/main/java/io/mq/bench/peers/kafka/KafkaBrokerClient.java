@@ -64,7 +64,7 @@ final class KafkaBrokerClient implements QueueClient {
                         .all());
         // Kafka answers before the partitions' leaders are ready. This waits for them.
         try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
-            var unused = consumer.endOffsets(partitions(topic));
+            var _ = consumer.endOffsets(partitions(topic));
         }
     }
 

@@ -5,7 +5,6 @@ import io.mq.bench.peers.broker.Publisher;
 import io.mq.bench.peers.broker.Traffic;
 import io.mq.bench.peers.broker.Window;
 import java.util.Map;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -43,7 +42,7 @@ final class KafkaPublisher implements Publisher {
         ProducerRecord<byte[], byte[]> record = traffic == Traffic.PLAIN
                 ? new ProducerRecord<>(topic, payload)
                 : KeyedRecords.of(topic, sent++, payload);
-        Future<?> unused = producer.send(record, callback);
+        var _ = producer.send(record, callback);
     }
 
     @Override

@@ -46,26 +46,31 @@ final class KafkaSettings {
         Map<String, String> settings = new TreeMap<>();
         // The default since 3.0: https://kafka.apache.org/documentation/#producerconfigs_acks
         settings.put("acks", "all");
-        if (mode == PublishMode.BATCHED) {
-            // Recommended range 100000 to 200000:
-            // https://developer.confluent.io/tutorials/optimize-producer-throughput/confluent.html
-            settings.put("batch.size", "200000");
-            // Confluent's throughput tutorial recommends 10 to 100. Under load, batches fill up sooner than that.
-            settings.put("linger.ms", "10");
-            // The value from the benchmark by Kafka's authors: https://gist.github.com/jkreps/c7ddb4041ef62a900e6c
-            settings.put("buffer.memory", "67108864");
-        } else if (mode == PublishMode.FLUSHED) {
-            settings.put("batch.size", "200000");
-            settings.put("linger.ms", "1000");
-        } else if (mode == PublishMode.JOBS) {
-            // Limit a batch to the number of messages that a worker should prefetch. A share consumer always acquires
-            // whole batches, even if that exceeds max.poll.records.
-            settings.put("batch.size", Integer.toString(QueueClient.PREFETCH * JOB_BYTES));
-            settings.put("linger.ms", "10");
-        } else {
-            // Recommended for low latency (the default is 5 since Kafka 4.0):
-            // https://docs.confluent.io/cloud/current/client-apps/optimizing/latency.html
-            settings.put("linger.ms", "0");
+        switch (mode) {
+            case BATCHED -> {
+                // Recommended range 100000 to 200000:
+                // https://developer.confluent.io/tutorials/optimize-producer-throughput/confluent.html
+                settings.put("batch.size", "200000");
+                // Confluent's throughput tutorial recommends 10 to 100. Under load, batches fill up sooner than that.
+                settings.put("linger.ms", "10");
+                // The value from the benchmark by Kafka's authors: https://gist.github.com/jkreps/c7ddb4041ef62a900e6c
+                settings.put("buffer.memory", "67108864");
+            }
+            case FLUSHED -> {
+                settings.put("batch.size", "200000");
+                settings.put("linger.ms", "1000");
+            }
+            case JOBS -> {
+                // Limit a batch to the number of messages that a worker should prefetch. A share consumer always
+                // acquires
+                // whole batches, even if that exceeds max.poll.records.
+                settings.put("batch.size", Integer.toString(QueueClient.PREFETCH * JOB_BYTES));
+                settings.put("linger.ms", "10");
+            }
+            default ->
+                // Recommended for low latency (the default is 5 since Kafka 4.0):
+                // https://docs.confluent.io/cloud/current/client-apps/optimizing/latency.html
+                settings.put("linger.ms", "0");
         }
         settings.putAll(tuned);
         return settings;
@@ -92,7 +97,7 @@ final class KafkaSettings {
             settings.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
             settings.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
             try {
-                var unused = new ProducerConfig(settings);
+                var _ = new ProducerConfig(settings);
             } catch (ConfigException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             }

@@ -24,7 +24,7 @@ record MqBrokerClient(List<String> addresses) implements QueueClient {
     @Override
     public void createTopic(String topic) {
         try (MqClient client = client()) {
-            var unused = client.admin().createTopic(topic, PARTITIONS).join();
+            var _ = client.admin().createTopic(topic, PARTITIONS).join();
         }
     }
 

@@ -28,7 +28,7 @@ record QueueWorkers(List<MqClient> clients) implements Closeable {
                 allThere.await();
                 deliveries.delivered(message.payload().slice().getLong(0));
             });
-            var unused = worker.ended().exceptionally(failure -> {
+            var _ = worker.ended().exceptionally(failure -> {
                 confirmed.failed(failure);
                 return null;
             });

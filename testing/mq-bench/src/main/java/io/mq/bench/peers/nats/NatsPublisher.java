@@ -34,7 +34,7 @@ final class NatsPublisher implements Publisher {
     @Override
     public void publish(byte[] payload) throws InterruptedException {
         window.enter();
-        CompletableFuture<?> unused =
+        CompletableFuture<?> _ =
                 jetStream.publishAsync(subject, payload).whenComplete((stored, failure) -> window.leave(failure));
     }
 

@@ -42,7 +42,6 @@ record AckLoad(int workers, QueueClient.Order order) implements Load {
     }
 
     @Override
-    @SuppressWarnings("try") // The workers run in the background until they are closed.
     public Sample run(Turn turn) throws IOException, InterruptedException {
         long messages = turn.budget().storedMessages(BYTES);
         String topic = turn.topics().backlog(PublishMode.JOBS, traffic(), messages, BYTES);

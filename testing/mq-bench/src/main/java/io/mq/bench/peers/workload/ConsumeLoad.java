@@ -18,7 +18,6 @@ record ConsumeLoad(Traffic traffic, int bytes) implements Load {
     }
 
     @Override
-    @SuppressWarnings("try") // The consumer runs in the background until it is closed.
     public Sample run(Turn turn) throws IOException, InterruptedException {
         long messages = turn.budget().storedMessages(bytes);
         // One partition gets full batches from any broker. Many partitions get smaller ones from a faster broker.

@@ -38,7 +38,6 @@ class EndToEndLoad implements Load {
     }
 
     @Override
-    @SuppressWarnings("try") // The consumer runs in the background until it is closed.
     public Sample run(Turn turn) throws IOException, InterruptedException {
         int perSecond = turn.isWarmUp() && rate < WAKE_UPS_PER_SECOND_MAX ? rate * WARM_UP_SPEED : rate;
         long leadIn = turn.budget().leadIn().toMillis() * perSecond / 1000;

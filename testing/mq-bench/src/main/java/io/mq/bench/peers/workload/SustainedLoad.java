@@ -26,7 +26,6 @@ final class SustainedLoad implements Load {
     }
 
     @Override
-    @SuppressWarnings("try") // The consumer runs in the background until it is closed.
     public Sample run(Turn turn) throws IOException, InterruptedException {
         long seconds =
                 turn.isWarmUp() ? WARM_UP_SECONDS : turn.budget().sustained().toSeconds();

@@ -77,7 +77,7 @@ abstract class JavaApplication implements Application {
         repeat("producer", number -> {
             send.run(number);
             ledger.recordAcknowledged(number, System.nanoTime());
-            Thread.sleep(REST.toMillis());
+            Thread.sleep(REST);
         });
     }
 

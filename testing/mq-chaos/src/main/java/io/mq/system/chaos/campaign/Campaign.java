@@ -27,9 +27,8 @@ public abstract class Campaign<R extends Report> {
     }
 
     /** Runs the campaign. Its servers and clients are closed however it ends. */
-    @SuppressWarnings("try") // The resource keeps a failure to close from hiding the failure of a round.
     public final R run() throws Exception {
-        try (Closeable unused = this::closeResources) {
+        try (Closeable _ = this::closeResources) {
             start();
             while (roundsStarted < rounds && !mustStop()) {
                 runRound(++roundsStarted);

@@ -81,7 +81,7 @@ public final class FaultGenerator {
             left.addAll(kinds);
             Collections.shuffle(left, random);
         }
-        FaultKind kind = left.remove(left.size() - 1);
+        FaultKind kind = left.removeLast();
         Optional<Node> leader = cluster.leader();
         return switch (kind) {
             case KILL -> kill(kind, any());
@@ -161,7 +161,7 @@ public final class FaultGenerator {
      * long, and the cluster must tolerate that like any other fault.
      */
     static void stop(Node victim) throws StuckException, InterruptedException {
-        var unused = victim.stop(STOP_TIMEOUT);
+        var _ = victim.stop(STOP_TIMEOUT);
     }
 
     private Fault loseData(Node victim) {

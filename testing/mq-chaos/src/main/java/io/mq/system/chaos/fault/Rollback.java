@@ -97,7 +97,7 @@ final class Rollback {
             third.resume();
             cluster.start(victim);
             FaultGenerator.awaitLive(victim);
-            Thread.sleep(LEADERLESS.toMillis());
+            Thread.sleep(LEADERLESS);
             leader.resume();
             awaitRejoined();
         };
@@ -106,7 +106,7 @@ final class Rollback {
 
     private void copy() throws IOException, InterruptedException {
         victim.copyData();
-        Thread.sleep(COPY_AGE.toMillis());
+        Thread.sleep(COPY_AGE);
     }
 
     private void rollBack() throws IOException {
@@ -117,7 +117,7 @@ final class Rollback {
     private void awaitRejoined() throws InterruptedException, StuckException {
         FaultGenerator.awaitLive(victim);
         cluster.awaitReady(REJOIN_LIMIT);
-        var unused = awaitVoters(cluster, victim);
+        var _ = awaitVoters(cluster, victim);
     }
 
     /** Waits until every shard can afford to lose a voter, and returns shard 0. */

@@ -47,10 +47,7 @@ final class Api implements Closeable {
 
     private static final Gson JSON = new Gson();
 
-    /**
-     * All instances share one HTTP client, because an HttpClient cannot be closed in Java 17. The client opens a
-     * connection for each concurrent request.
-     */
+    /** All instances share one HTTP client, which opens a connection for each concurrent request. */
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 

@@ -187,7 +187,7 @@ public final class HeavyRun extends Campaign<HeavyReport> {
         long startNanos = System.nanoTime();
         Node victim = choices.oneOf(cluster.nodes());
         startObservers(round, choices.oneOf(cluster.nodes()));
-        var unused = hostProbe.take();
+        var _ = hostProbe.take();
         List<Application> applications = new ArrayList<>();
         List<CompletableFuture<Void>> load = startDeletions(round);
         for (int i = 0; i < OPERATIONS_PER_ROUND; i++) {
@@ -231,7 +231,7 @@ public final class HeavyRun extends Campaign<HeavyReport> {
         }
         for (Bystander bystander : bystanders) {
             StallClock clock = round.stallClock(bystander.topic);
-            var unused = round.startObserver(bystander.topic, () -> bystander.run(clock));
+            var _ = round.startObserver(bystander.topic, () -> bystander.run(clock));
         }
         for (Node node : round.nodes()) {
             Api api = round.register(new Api(node));
@@ -243,7 +243,7 @@ public final class HeavyRun extends Campaign<HeavyReport> {
     }
 
     private static void repeat(Round round, String name, Duration interval, Runnable call) {
-        var unused = round.startObserver(name, () -> {
+        var _ = round.startObserver(name, () -> {
             while (!round.isOver()) {
                 try {
                     call.run();

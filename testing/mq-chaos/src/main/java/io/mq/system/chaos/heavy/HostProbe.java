@@ -113,7 +113,7 @@ final class HostProbe implements Closeable {
             action.run();
             clock.recordProgress(System.nanoTime());
         };
-        var unused = timer.scheduleWithFixedDelay(step, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(step, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         return clock;
     }
 

@@ -36,7 +36,7 @@ final class SlowLink implements Closeable {
         try {
             ServerSocket listener = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
             SlowLink link = round.register(new SlowLink(round, listener, nodeAddress, bytesPerSecond, bytesMax));
-            var unused = round.start("slow link", link::accept);
+            var _ = round.start("slow link", link::accept);
             return link;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

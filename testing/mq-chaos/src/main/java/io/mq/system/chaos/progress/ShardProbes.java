@@ -119,7 +119,7 @@ public final class ShardProbes {
                     .setPartition(partition)
                     .addMessages(io.mq.proto.Record.newBuilder().setPayload(PAYLOAD)));
         }
-        var unused = connection.blocking().transact(request.build());
+        var _ = connection.blocking().transact(request.build());
         transactions.get(0).clock().recordProgress(System.nanoTime());
         connection.pause(TRANSACTION_REST);
     }

@@ -44,7 +44,7 @@ final class CompactForm {
         for (Settlement settlement : settlements) {
             boolean isAck = settlement.getAction() == Action.ACK;
             if (isAck && settlement.getToken().equals(extendingToken)) {
-                Settlement.Builder range = ranges.get(ranges.size() - 1);
+                Settlement.Builder range = ranges.getLast();
                 range.setFollowingCount(range.getFollowingCount() + 1);
             } else {
                 ranges.add(settlement.toBuilder());

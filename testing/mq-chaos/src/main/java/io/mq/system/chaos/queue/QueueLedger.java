@@ -125,7 +125,7 @@ final class QueueLedger {
 
     /** Records a message that was read from the topic. Each partition must be recorded in offset order. */
     synchronized void stored(Message message) {
-        var unused = observe(Place.of(message), message);
+        var _ = observe(Place.of(message), message);
         stored.put(Place.of(message), new Stored(TestMessage.claimedBy(message.getPayload(), seed), message.getKey()));
     }
 

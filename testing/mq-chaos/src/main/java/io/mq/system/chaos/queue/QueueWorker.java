@@ -89,7 +89,7 @@ final class QueueWorker implements Probe {
     public void use(Connection connection) {
         failedCalls.repeatUntilFailure(() -> {
             try (Leases leases = open(connection)) {
-                var unused = settle(leases);
+                var _ = settle(leases);
                 boolean isAlive = true;
                 while (isAlive) {
                     isAlive = workOnBatch(connection, leases);

@@ -59,7 +59,7 @@ final class TransactingProducer implements Probe {
             pending = nextRequest();
         }
         try {
-            var unused = connection.blocking().transact(pending);
+            var _ = connection.blocking().transact(pending);
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Code.ABORTED) {
                 throw e;

@@ -35,7 +35,7 @@ public final class Calls {
     public static void drain(Iterator<?> messages) {
         try {
             while (messages.hasNext()) {
-                var unused = messages.next();
+                var _ = messages.next();
             }
         } catch (StatusRuntimeException end) {
             // Expected: after the last message, the iterator throws the status with which the call ended.

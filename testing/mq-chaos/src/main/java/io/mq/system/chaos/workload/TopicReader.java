@@ -71,9 +71,7 @@ public final class TopicReader {
                     .call(() -> connection.blocking().peek(request))
                     .getMessagesList();
             page.forEach(sink);
-            long after = page.isEmpty()
-                    ? log.getEndOffset()
-                    : page.get(page.size() - 1).getOffset() + 1;
+            long after = page.isEmpty() ? log.getEndOffset() : page.getLast().getOffset() + 1;
             findings.lost(
                     after - next - page.size(),
                     "%s/%d is missing messages at or after offset %d".formatted(topic, log.getPartition(), next));

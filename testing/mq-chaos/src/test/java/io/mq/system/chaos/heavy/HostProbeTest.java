@@ -15,7 +15,7 @@ class HostProbeTest {
     @Test
     void separateProcessWritesAndAnswersRepeatedly(@TempDir Path directory) throws IOException {
         try (HostProbe probe = HostProbe.start(directory)) {
-            var unused = probe.take();
+            var _ = probe.take();
             await().atMost(Duration.ofMinutes(2)).until(() -> Files.size(directory.resolve("host-probe")) > 0);
 
             assertThat(probe.take().describe())

@@ -26,7 +26,7 @@ class ConnectionTest {
         Iterator<Message> messages;
         try (Connection connection = new Connection("127.0.0.1:" + server.getPort(), Login.NONE)) {
             messages = connection.streaming().subscribe(SubscribeRequest.getDefaultInstance());
-            var unused = messages.next();
+            var _ = messages.next();
             server.shutdown().awaitTermination();
         } finally {
             server.shutdownNow();
