@@ -44,16 +44,14 @@ public abstract class MqDestination implements Destination, Referenceable, Seria
      * @throws InvalidDestinationException if it is null, or neither a queue nor a topic
      */
     public static MqDestination from(Destination destination) throws JMSException {
-        if (destination instanceof MqDestination own) {
-            return own;
-        }
-        if (destination instanceof Queue queue) {
-            return new MqQueue(queue.getQueueName());
-        }
-        if (destination instanceof Topic topic) {
-            return new MqTopic(topic.getTopicName());
-        }
-        throw new InvalidDestinationException("the destination is " + destination + ", expected a Queue or a Topic");
+        return switch (destination) {
+            case MqDestination own -> own;
+            case Queue queue -> new MqQueue(queue.getQueueName());
+            case Topic topic -> new MqTopic(topic.getTopicName());
+            case null, default ->
+                throw new InvalidDestinationException(
+                        "the destination is " + destination + ", expected a Queue or a Topic");
+        };
     }
 
     public String getName() {

@@ -148,12 +148,13 @@ public final class PublishStream implements StreamObserver<StreamRequest>, OpenS
             return;
         }
         try {
-            if (request instanceof Init init) {
-                open(init.init());
-            } else if (request instanceof Frame frame) {
-                requireOpen();
-                if (!endIfOutdated()) {
-                    publish(frame.frame());
+            switch (request) {
+                case Init init -> open(init.init());
+                case Frame frame -> {
+                    requireOpen();
+                    if (!endIfOutdated()) {
+                        publish(frame.frame());
+                    }
                 }
             }
         } catch (BrokerException e) {

@@ -212,11 +212,12 @@ public final class Login implements AutoCloseable {
     private SaslAuthenticateResponseData advance(SaslRound.Outcome outcome) {
         var response =
                 new SaslAuthenticateResponseData().setAuthBytes(outcome.reply().getBytes(StandardCharsets.UTF_8));
-        if (outcome instanceof SaslRound.Challenge challenge) {
-            round = challenge.next();
-        } else if (outcome instanceof SaslRound.SignedIn signedIn) {
-            accept(signedIn.credentials(), signedIn.session());
-            response.setSessionLifetimeMs(lifetimeMillis());
+        switch (outcome) {
+            case SaslRound.Challenge challenge -> round = challenge.next();
+            case SaslRound.SignedIn signedIn -> {
+                accept(signedIn.credentials(), signedIn.session());
+                response.setSessionLifetimeMs(lifetimeMillis());
+            }
         }
         return response;
     }

@@ -58,69 +58,55 @@ public class PlainTextWriter implements MessageBodyWriter<Record> {
     }
 
     static String text(Record content) {
-        if (content instanceof Cluster cluster) {
-            return ClusterTable.text(cluster);
-        }
-        if (content instanceof ShreddedTopic shredded) {
-            return shredded.text();
-        }
-        if (content instanceof Me me) {
-            return me.name() == null
-                    ? "not authenticated\n"
-                    : "%s %s\n".formatted(me.name(), me.roles())
-                            + line("Provider roles, none of which is mapped", me.unmappedRoles());
-        }
-        if (content instanceof UserList list) {
-            return table(List.of("user", "roles", "password"), list.users(), PlainTextWriter::row)
-                    + line("Deleted, and locked out", list.deleted());
-        }
-        if (content instanceof UserDetails user) {
-            return text(new UserList(List.of(user), List.of()))
-                    + remainingTokens(user)
-                    + line("Repeating schedules that the user still owns", user.schedules());
-        }
-        if (content instanceof RuleList list) {
-            return table(List.of("id", "rule"), list.rules(), rule -> List.of(rule.id(), rule.rule()));
-        }
-        if (content instanceof RuleDetails rule) {
-            return text(new RuleList(List.of(rule)));
-        }
-        if (content instanceof TokenList list) {
-            return table(
-                    List.of("id", "owner", "label", "expires", "good for", "created by"),
-                    list.tokens(),
-                    PlainTextWriter::row);
-        }
-        if (content instanceof RemainingTokens remaining) {
-            return "The user created these tokens for others. They stay valid until you run 'mq access delete-token ID'.\n"
-                    + text(new TokenList(remaining.tokens()));
-        }
-        if (content instanceof QuotaList list) {
-            return table(
-                    List.of(
-                            "for",
-                            "bytes/s in",
-                            "bytes/s out",
-                            "messages/s in",
-                            "messages/s out",
-                            "connections",
-                            "topics"),
-                    list.quotas(),
-                    PlainTextWriter::row);
-        }
-        if (content instanceof QuotaJson quota) {
-            return text(new QuotaList(List.of(quota)));
-        }
-        if (content instanceof AuditEventList list) {
-            return table(
-                    List.of("time", "user", "address", "action", "object", "outcome", "detail"),
-                    list.events(),
-                    PlainTextWriter::row);
-        }
-        if (content instanceof CreatedToken created) {
-            return "%s\n%n%s".formatted(created.secret(), text(new TokenList(List.of(created.token()))));
-        }
-        Explanation why = (Explanation) content;
+        return switch (content) {
+            case Cluster cluster -> ClusterTable.text(cluster);
+            case ShreddedTopic shredded -> shredded.text();
+            case Me me when me.name() == null -> "not authenticated\n";
+            case Me me ->
+                "%s %s\n".formatted(me.name(), me.roles())
+                        + line("Provider roles, none of which is mapped", me.unmappedRoles());
+            case UserList list ->
+                table(List.of("user", "roles", "password"), list.users(), PlainTextWriter::row)
+                        + line("Deleted, and locked out", list.deleted());
+            case UserDetails user ->
+                text(new UserList(List.of(user), List.of()))
+                        + remainingTokens(user)
+                        + line("Repeating schedules that the user still owns", user.schedules());
+            case RuleList list -> table(List.of("id", "rule"), list.rules(), rule -> List.of(rule.id(), rule.rule()));
+            case RuleDetails rule -> text(new RuleList(List.of(rule)));
+            case TokenList list ->
+                table(
+                        List.of("id", "owner", "label", "expires", "good for", "created by"),
+                        list.tokens(),
+                        PlainTextWriter::row);
+            case RemainingTokens remaining ->
+                "The user created these tokens for others. They stay valid until you run 'mq access delete-token ID'.\n"
+                        + text(new TokenList(remaining.tokens()));
+            case QuotaList list ->
+                table(
+                        List.of(
+                                "for",
+                                "bytes/s in",
+                                "bytes/s out",
+                                "messages/s in",
+                                "messages/s out",
+                                "connections",
+                                "topics"),
+                        list.quotas(),
+                        PlainTextWriter::row);
+            case QuotaJson quota -> text(new QuotaList(List.of(quota)));
+            case AuditEventList list ->
+                table(
+                        List.of("time", "user", "address", "action", "object", "outcome", "detail"),
+                        list.events(),
+                        PlainTextWriter::row);
+            case CreatedToken created ->
+                "%s\n%n%s".formatted(created.secret(), text(new TokenList(List.of(created.token()))));
+            default -> explanation((Explanation) content);
+        };
+    }
+
+    private static String explanation(Explanation why) {
         String rule = why.rule() == null ? "no rule allows it" : why.rule();
         return "%s: %s\n".formatted(why.allowed() ? "allowed" : "not allowed", rule)
                 + line("Note", Stream.ofNullable(why.note()).toList());

@@ -180,17 +180,24 @@ final class ClusterMaintenance {
         BootstrapDecision step = peers.tooOld().isEmpty()
                 ? BootstrapDecision.of(self, present, peers.unknown(), config)
                 : new BootstrapDecision.Wait("this node waits until the nodes before mq 0.6.0 are upgraded or stopped");
-        if (step instanceof BootstrapDecision.Form) {
-            UUID cluster = UUID.randomUUID();
-            saveIdentity(new ClusterIdentity(cluster, self.nodeId(), self.peerId(), Standing.FORMING, self.shards()));
-            LOG.log(Level.INFO, "Forming cluster {0}", cluster);
-        } else if (step instanceof BootstrapDecision.Join join) {
-            saveIdentity(
-                    new ClusterIdentity(join.cluster(), self.nodeId(), self.peerId(), Standing.JOINING, self.shards()));
-            LOG.log(Level.INFO, "Joining cluster {0}", join.cluster());
-        } else if (step instanceof BootstrapDecision.Wait wait && !wait.reason().equals(problem)) {
-            problem = wait.reason();
-            LOG.log(Level.INFO, "Not in a cluster yet: {0}", problem);
+        switch (step) {
+            case BootstrapDecision.Form _ -> {
+                UUID cluster = UUID.randomUUID();
+                saveIdentity(
+                        new ClusterIdentity(cluster, self.nodeId(), self.peerId(), Standing.FORMING, self.shards()));
+                LOG.log(Level.INFO, "Forming cluster {0}", cluster);
+            }
+            case BootstrapDecision.Join(UUID cluster) -> {
+                saveIdentity(
+                        new ClusterIdentity(cluster, self.nodeId(), self.peerId(), Standing.JOINING, self.shards()));
+                LOG.log(Level.INFO, "Joining cluster {0}", cluster);
+            }
+            case BootstrapDecision.Wait(String reason) -> {
+                if (!reason.equals(problem)) {
+                    problem = reason;
+                    LOG.log(Level.INFO, "Not in a cluster yet: {0}", problem);
+                }
+            }
         }
     }
 

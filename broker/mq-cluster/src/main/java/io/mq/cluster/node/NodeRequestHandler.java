@@ -83,59 +83,60 @@ final class NodeRequestHandler {
     }
 
     byte[] answer(NodeRequest request) throws IOException {
-        if (request instanceof NodeRequest.AskState) {
-            return node.state().encoded();
-        } else if (request instanceof NodeRequest.AskReport) {
-            return broker.report().encoded();
-        } else if (request instanceof NodeRequest.AskClients) {
-            return ClientDescription.encode(broker.clients().report());
-        } else if (request instanceof NodeRequest.DisconnectClient client) {
-            broker.clients().disconnect(client.id());
-        } else if (request instanceof NodeRequest.PruneGroups prune) {
-            return IdleGroup.encode(await(broker.idleGroups().pruneCoordinated(prune.request())));
-        } else if (request instanceof NodeRequest.AskChecksums ask) {
-            return ChecksumMonitor.encode(
-                    components(ask.shard()).data().state().checksum().samples());
-        } else if (request instanceof NodeRequest.CompareHistories compare) {
-            return losses.answer(compare);
-        } else if (request instanceof NodeRequest.ProbeOffsets probe) {
-            return LostOffsets.answer(components(probe.shard()).data().state(), probe.probes());
-        } else if (request instanceof NodeRequest.OpenSnapshot open) {
-            return components(open.shard()).snapshotServer().serve().encoded();
-        } else if (request instanceof NodeRequest.ReadSnapshot read) {
-            return components(read.shard()).snapshotServer().read(read);
-        } else if (request instanceof NodeRequest.ReadSegment read) {
-            return ReplicaSegments.answer(components(read.shard()), read);
-        } else if (request instanceof NodeRequest.ReadBatches read) {
-            return ReplicaSegments.answer(components(read.shard()), read);
-        } else if (request instanceof NodeRequest.CloseSnapshot close) {
-            components(close.shard()).snapshotServer().release(close);
-        } else if (request instanceof NodeRequest.Join join) {
-            add(join);
-        } else if (request instanceof NodeRequest.StartElection election) {
-            startElection(election);
-        } else if (request instanceof NodeRequest.SetDraining set) {
-            node.setDraining(set.isDraining());
-        } else if (request instanceof NodeRequest.HandOver handOver) {
-            requireLeader(handOver.shard());
-            await(membership(handOver.shard()).transfer(handOver.peerId()));
-        } else if (request instanceof NodeRequest.ChangeVoters change) {
-            requireLeader(change.shard());
-            await(membership(change.shard()).changeVoters(change.promoted(), change.demoted()));
-        } else if (request instanceof NodeRequest.Remove remove) {
-            requireLeader(remove.shard());
-            await(membership(remove.shard()).remove(remove.peerId()));
-        } else if (request instanceof NodeRequest.RaiseLevel raise) {
-            requireLeader(raise.shard());
-            await(components(raise.shard())
-                    .data()
-                    .journal()
-                    .submit(new RaiseLevelCommand(raise.level()))
-                    .thenAccept(level -> {}));
-        } else if (request instanceof NodeRequest.Removed removed) {
-            node.removed(removed.peerId());
-        }
-        return EMPTY_RESPONSE;
+        return switch (request) {
+            case NodeRequest.AskState _ -> node.state().encoded();
+            case NodeRequest.AskReport _ -> broker.report().encoded();
+            case NodeRequest.AskClients _ ->
+                ClientDescription.encode(broker.clients().report());
+            case NodeRequest.PruneGroups prune ->
+                IdleGroup.encode(await(broker.idleGroups().pruneCoordinated(prune.request())));
+            case NodeRequest.AskChecksums(String shard) ->
+                ChecksumMonitor.encode(
+                        components(shard).data().state().checksum().samples());
+            case NodeRequest.CompareHistories compare -> losses.answer(compare);
+            case NodeRequest.ProbeOffsets(String shard, byte[] probes) ->
+                LostOffsets.answer(components(shard).data().state(), probes);
+            case NodeRequest.OpenSnapshot(String shard) ->
+                components(shard).snapshotServer().serve().encoded();
+            case NodeRequest.ReadSnapshot read ->
+                components(read.shard()).snapshotServer().read(read);
+            case NodeRequest.ReadSegment read -> ReplicaSegments.answer(components(read.shard()), read);
+            case NodeRequest.ReadBatches read -> ReplicaSegments.answer(components(read.shard()), read);
+            case NodeRequest.DisconnectClient(String id) -> {
+                broker.clients().disconnect(id);
+                yield EMPTY_RESPONSE;
+            }
+            case NodeRequest.CloseSnapshot close -> {
+                components(close.shard()).snapshotServer().release(close);
+                yield EMPTY_RESPONSE;
+            }
+            case NodeRequest.Join join -> {
+                add(join);
+                yield EMPTY_RESPONSE;
+            }
+            case NodeRequest.StartElection election -> {
+                startElection(election);
+                yield EMPTY_RESPONSE;
+            }
+            case NodeRequest.SetDraining(boolean isDraining) -> {
+                node.setDraining(isDraining);
+                yield EMPTY_RESPONSE;
+            }
+            case NodeRequest.Removed(String peerId) -> {
+                node.removed(peerId);
+                yield EMPTY_RESPONSE;
+            }
+            case NodeRequest.HandOver(String shard, String peerId) ->
+                answerWhenDone(led(shard).membership().transfer(peerId));
+            case NodeRequest.ChangeVoters(String shard, var promoted, var demoted) ->
+                answerWhenDone(led(shard).membership().changeVoters(promoted, demoted));
+            case NodeRequest.Remove(String shard, String peerId) ->
+                answerWhenDone(led(shard).membership().remove(peerId));
+            case NodeRequest.RaiseLevel(String shard, int level) ->
+                answerWhenDone(led(shard).data().journal().submit(new RaiseLevelCommand(level)));
+            // ClusterNode answers these itself.
+            case NodeRequest.AskTime _, NodeRequest.ExchangeMark _ -> EMPTY_RESPONSE;
+        };
     }
 
     private ShardComponents components(String shard) throws IOException {
@@ -156,6 +157,17 @@ final class NodeRequestHandler {
             throw new IOException("this node does not lead shard %s".formatted(shard));
         }
         return status;
+    }
+
+    /** Returns the components of a shard that this node must lead. */
+    private ShardComponents led(String shard) throws IOException {
+        requireLeader(shard);
+        return components(shard);
+    }
+
+    private byte[] answerWhenDone(CompletableFuture<?> change) throws IOException {
+        await(change);
+        return EMPTY_RESPONSE;
     }
 
     private <T> T await(CompletableFuture<T> commit) throws IOException {

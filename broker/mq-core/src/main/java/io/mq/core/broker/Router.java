@@ -38,28 +38,25 @@ public final class Router {
      * node as the leader.
      */
     public Leadership route(Operation operation) {
-        if (operation instanceof Operation.Messages) {
-            return catalog.isLeading() || acceptsPublishesAsFollower() ? Leadership.ALONE : catalog;
-        }
-        if (operation instanceof Operation.Receive receive) {
-            return shards.state().settings(receive.group()).limits().throttles()
-                    ? coordinator(receive.group())
-                    : route(Operation.MESSAGES);
-        }
-        if (operation instanceof Operation.Group group) {
-            return coordinator(group.coordinatorKey());
-        }
-        if (operation instanceof Operation.Subscription subscription) {
-            boolean isLocal = servesFetchSessions()
-                    && !shards.state().settings(subscription.group()).isQueue();
-            return isLocal ? Leadership.ALONE : coordinator(subscription.coordinatorKey());
-        }
-        if (operation instanceof Operation.ShardRead read) {
-            // A request for an unknown shard needs no leader, because this node can reject the request itself.
-            boolean exists = read.shard() >= 0 && read.shard() < shards.count();
-            return exists ? shards.all().get(read.shard()).leadership() : Leadership.ALONE;
-        }
-        return operation instanceof Operation.Local ? Leadership.ALONE : catalog;
+        return switch (operation) {
+            case Operation.Local _ -> Leadership.ALONE;
+            case Operation.Catalog _ -> catalog;
+            case Operation.Messages _ ->
+                catalog.isLeading() || acceptsPublishesAsFollower() ? Leadership.ALONE : catalog;
+            case Operation.Receive(String group) ->
+                shards.state().settings(group).limits().throttles() ? coordinator(group) : route(Operation.MESSAGES);
+            case Operation.Group(String coordinatorKey) -> coordinator(coordinatorKey);
+            case Operation.Subscription(String group, String coordinatorKey) -> {
+                boolean isLocal =
+                        servesFetchSessions() && !shards.state().settings(group).isQueue();
+                yield isLocal ? Leadership.ALONE : coordinator(coordinatorKey);
+            }
+            case Operation.ShardRead(int shard) -> {
+                // A request for an unknown shard needs no leader, because this node can reject the request itself.
+                boolean exists = shard >= 0 && shard < shards.count();
+                yield exists ? shards.all().get(shard).leadership() : Leadership.ALONE;
+            }
+        };
     }
 
     /** Returns the error for a request that found no leader. */

@@ -66,24 +66,18 @@ public sealed interface ReadResult<T> {
      * @throws SegmentNotCachedException during a download, so that {@code DownloadWaits} repeats the whole request
      */
     default T orThrow() {
-        if (this instanceof Found<T> found) {
-            return found.value();
-        }
-        if (this instanceof Downloading<T> downloading) {
-            throw downloading.miss();
-        }
-        if (this instanceof Damaged<T> damaged) {
-            throw damaged.report();
-        }
-        if (this instanceof Deleted<T> deleted) {
-            OffsetOutOfRangeException range = deleted.range();
-            throw BrokerException.of(
-                    Reason.OFFSET_OUT_OF_RANGE,
-                    "%s; request an offset in this range, whose end is the offset of the next message"
-                            .formatted(range.getMessage()),
-                    Map.of("start", Long.toString(range.start()), "end", Long.toString(range.end())));
-        }
-        throw new NoSuchElementException("the offset has no record");
+        return switch (this) {
+            case Found(T value) -> value;
+            case Downloading(SegmentNotCachedException miss) -> throw miss;
+            case Damaged<T> damaged -> throw damaged.report();
+            case Deleted(OffsetOutOfRangeException range) ->
+                throw BrokerException.of(
+                        Reason.OFFSET_OUT_OF_RANGE,
+                        "%s; request an offset in this range, whose end is the offset of the next message"
+                                .formatted(range.getMessage()),
+                        Map.of("start", Long.toString(range.start()), "end", Long.toString(range.end())));
+            case NoRecord<T> _ -> throw new NoSuchElementException("the offset has no record");
+        };
     }
 
     /** Like {@link #orThrow}, but returns empty if the data {@linkplain #isGone is gone}. */

@@ -60,19 +60,18 @@ final class AccessChanges {
     }
 
     private Author author() {
-        Identity identity = authorizer.identity();
         Optional<AccessEntry> credential = Optional.empty();
         Optional<Caller> external = Optional.empty();
-        if (identity instanceof Identity.Password user) {
-            credential =
-                    Optional.of(User.change(user.name(), Optional.of(user.hash()), Optional.empty(), Optional.empty()));
-        } else if (identity instanceof Identity.Token token) {
-            credential =
-                    Optional.of(new AccessEntry(new AccessEntry.Key(AccessEntry.Type.TOKEN, token.id()), Map.of()));
-        } else if (identity instanceof Identity.Named named) {
-            external = Optional.of(new Caller(named.name(), named.roles(), List.of(), named.denyOnlyRoles()));
-        } else if (identity instanceof Identity.Certified certified) {
-            external = Optional.of(new Caller(certified.name(), Set.of(), List.of()));
+        switch (authorizer.identity()) {
+            case Identity.Password(String name, String hash) ->
+                credential = Optional.of(User.change(name, Optional.of(hash), Optional.empty(), Optional.empty()));
+            case Identity.Token(String id) ->
+                credential = Optional.of(new AccessEntry(new AccessEntry.Key(AccessEntry.Type.TOKEN, id), Map.of()));
+            case Identity.Named named ->
+                external = Optional.of(new Caller(named.name(), named.roles(), List.of(), named.denyOnlyRoles()));
+            case Identity.Certified certified ->
+                external = Optional.of(new Caller(certified.name(), Set.of(), List.of()));
+            case Identity.Nobody _, Identity.Known _ -> {}
         }
         return new Author(credential, external.filter(any -> authorizer.isAdministrator()));
     }

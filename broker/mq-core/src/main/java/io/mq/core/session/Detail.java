@@ -83,18 +83,19 @@ final class Detail {
     }
 
     private static String text(Object value) {
-        if (value instanceof Optional<?> optional) {
-            return text(optional.orElse(null));
-        }
-        if (value instanceof Duration span && span.abs().compareTo(MILLIS_MAX) <= 0) {
-            return DurationText.format(span);
-        }
-        if (value instanceof Collection<?> items && !items.isEmpty()) {
-            return items.stream().limit(ITEMS_MAX).map(Detail::text).collect(Collectors.joining(", "))
-                    + (items.size() > ITEMS_MAX ? " and %d more".formatted(items.size() - ITEMS_MAX) : "");
-        }
-        String text = value == null || value instanceof Collection ? "" : value.toString();
-        return text.isEmpty() ? NONE : shortened(text, VALUE_CHARS_MAX);
+        return switch (value) {
+            case null -> NONE;
+            case Optional<?> optional -> text(optional.orElse(null));
+            case Duration span when span.abs().compareTo(MILLIS_MAX) <= 0 -> DurationText.format(span);
+            case Collection<?> items when items.isEmpty() -> NONE;
+            case Collection<?> items ->
+                items.stream().limit(ITEMS_MAX).map(Detail::text).collect(Collectors.joining(", "))
+                        + (items.size() > ITEMS_MAX ? " and %d more".formatted(items.size() - ITEMS_MAX) : "");
+            default -> {
+                String text = value.toString();
+                yield text.isEmpty() ? NONE : shortened(text, VALUE_CHARS_MAX);
+            }
+        };
     }
 
     static String shortened(String text, int charsMax) {

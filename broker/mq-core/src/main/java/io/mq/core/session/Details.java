@@ -111,12 +111,12 @@ final class Details {
     }
 
     static Detail ofPosition(String name, OptionalInt partition, StartPosition position) {
-        Object text = position.equals(StartPosition.LATEST) ? "latest" : "earliest";
-        if (position instanceof StartPosition.AtOffset at) {
-            text = at.offset();
-        } else if (position instanceof StartPosition.AtTime at) {
-            text = at.time();
-        }
+        Object text = switch (position) {
+            case StartPosition.Earliest _ -> "earliest";
+            case StartPosition.Latest _ -> "latest";
+            case StartPosition.AtOffset at -> at.offset();
+            case StartPosition.AtTime at -> at.time();
+        };
         return Detail.of("partition", partition.orElse(0))
                 .onlyIf(partition.isPresent())
                 .and(name, text);

@@ -38,17 +38,14 @@ final class ScheduleOwners implements OwnerAccess {
 
     /** A schedule ends with an API token. It outlives console sessions, passwords, JWTs and certificates. */
     static ScheduleOwner of(Authorizer authorizer, AccessPolicy policy) {
-        Identity identity = authorizer.identity();
-        if (identity instanceof Identity.Named named) {
-            identity = new Identity.Named(named.name(), named.roles(), named.denyOnlyRoles(), NEVER);
-        } else if (identity instanceof Identity.Certified certified) {
-            identity = new Identity.Certified(certified.name(), NEVER);
-        } else if (identity instanceof Identity.Token token
-                && policy.token(token.id())
-                        .filter(ScheduleOwners::isConsoleSession)
-                        .isPresent()) {
-            identity = new Identity.Known(authorizer.caller().name());
-        }
+        Identity identity = switch (authorizer.identity()) {
+            case Identity.Named named -> new Identity.Named(named.name(), named.roles(), named.denyOnlyRoles(), NEVER);
+            case Identity.Certified certified -> new Identity.Certified(certified.name(), NEVER);
+            case Identity.Token(String id)
+            when policy.token(id).filter(ScheduleOwners::isConsoleSession).isPresent() ->
+                new Identity.Known(authorizer.caller().name());
+            case Identity other -> other;
+        };
         return new ScheduleOwner(authorizer.caller().name(), ForwardedCaller.encode(identity, ""));
     }
 

@@ -54,23 +54,22 @@ public record Json(JsonObject members) {
     }
 
     private static JsonElement element(Object value) {
-        if (value instanceof Json json) {
-            return json.members;
-        }
-        if (value instanceof Map<?, ?> map) {
-            Json object = empty();
-            map.forEach((name, member) -> object.with(name.toString(), member));
-            return object.members;
-        }
-        if (value instanceof Collection<?> items) {
-            JsonArray array = new JsonArray();
-            items.forEach(item -> array.add(element(item)));
-            return array;
-        }
-        if (value instanceof Number number) {
-            return new JsonPrimitive(number);
-        }
-        return value instanceof Boolean truth ? new JsonPrimitive(truth) : new JsonPrimitive(value.toString());
+        return switch (value) {
+            case Json json -> json.members;
+            case Map<?, ?> map -> {
+                Json object = empty();
+                map.forEach((name, member) -> object.with(name.toString(), member));
+                yield object.members;
+            }
+            case Collection<?> items -> {
+                JsonArray array = new JsonArray();
+                items.forEach(item -> array.add(element(item)));
+                yield array;
+            }
+            case Number number -> new JsonPrimitive(number);
+            case Boolean truth -> new JsonPrimitive(truth);
+            default -> new JsonPrimitive(value.toString());
+        };
     }
 
     public Set<String> names() {

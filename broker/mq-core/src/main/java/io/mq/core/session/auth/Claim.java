@@ -28,11 +28,12 @@ public record Claim(String user, String object) {
         } catch (BrokerException e) {
             return UNKNOWN;
         }
-        if (parsed instanceof Basic basic) {
-            return ofUser(basic.user(), policy);
-        }
-        return policy.tokenByHash(AccessToken.hash(((Bearer) parsed).token()))
-                .map(token -> new Claim(token.owner(), "token " + token.id()))
-                .orElse(UNKNOWN);
+        return switch (parsed) {
+            case Basic basic -> ofUser(basic.user(), policy);
+            case Bearer bearer ->
+                policy.tokenByHash(AccessToken.hash(bearer.token()))
+                        .map(token -> new Claim(token.owner(), "token " + token.id()))
+                        .orElse(UNKNOWN);
+        };
     }
 }

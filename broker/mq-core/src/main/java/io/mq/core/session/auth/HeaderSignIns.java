@@ -43,22 +43,22 @@ public final class HeaderSignIns {
         if (cached.isPresent() && (isProven || AuthorizationHeader.isBearer(header))) {
             return CompletableFuture.completedFuture(cached.get());
         }
-        AuthorizationHeader parsed = AuthorizationHeader.parse(header);
-        if (!(parsed instanceof Basic basic)) {
-            return cache(key, verify((Bearer) parsed));
-        }
-        if (isProven) {
-            return cache(key, passwords.checkAgain(basic, address));
-        }
-        // A proxy may put a guesser's requests on the application's connection, where the right guess would pass.
-        connection.remove(address, basic.user());
-        CompletableFuture<Identity> identity = cached.isPresent() && passwords.admitCached(basic, address)
-                ? CompletableFuture.completedFuture(cached.get())
-                : cache(key, passwords.check(basic, address));
-        return identity.thenApply(signedIn -> {
-            connection.add(address, basic.user(), key);
-            return signedIn;
-        });
+        return switch (AuthorizationHeader.parse(header)) {
+            case Bearer bearer -> cache(key, verify(bearer));
+            case Basic basic when isProven -> cache(key, passwords.checkAgain(basic, address));
+            case Basic basic -> {
+                // A proxy may put a guesser's requests on the application's connection, where the right guess would
+                // pass.
+                connection.remove(address, basic.user());
+                CompletableFuture<Identity> identity = cached.isPresent() && passwords.admitCached(basic, address)
+                        ? CompletableFuture.completedFuture(cached.get())
+                        : cache(key, passwords.check(basic, address));
+                yield identity.thenApply(signedIn -> {
+                    connection.add(address, basic.user(), key);
+                    return signedIn;
+                });
+            }
+        };
     }
 
     private CompletableFuture<Identity> cache(VerifiedHeaderCache.Key key, CompletableFuture<Identity> check) {

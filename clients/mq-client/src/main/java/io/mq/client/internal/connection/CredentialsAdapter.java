@@ -48,24 +48,24 @@ public final class CredentialsAdapter {
     }
 
     private static Optional<ChannelCredentials> find(io.grpc.ChannelCredentials credentials) {
-        if (credentials instanceof io.grpc.InsecureChannelCredentials) {
-            return Optional.of(InsecureChannelCredentials.create());
-        }
-        if (credentials instanceof io.grpc.TlsChannelCredentials tls
-                && tls.incomprehensible(TLS_FEATURES).isEmpty()) {
-            return Optional.of(tls(tls));
-        }
-        if (credentials instanceof io.grpc.CompositeChannelCredentials both) {
-            return find(both.getChannelCredentials())
-                    .map(channel -> CompositeChannelCredentials.create(channel, forCalls(both.getCallCredentials())));
-        }
-        if (credentials instanceof io.grpc.ChoiceChannelCredentials choice) {
-            ChannelCredentials[] supported = choice.getCredentialsList().stream()
-                    .flatMap(one -> find(one).stream())
-                    .toArray(ChannelCredentials[]::new);
-            return supported.length == 0 ? Optional.empty() : Optional.of(ChoiceChannelCredentials.create(supported));
-        }
-        return Optional.empty();
+        return switch (credentials) {
+            case io.grpc.InsecureChannelCredentials _ -> Optional.of(InsecureChannelCredentials.create());
+            case io.grpc.TlsChannelCredentials tls
+            when tls.incomprehensible(TLS_FEATURES).isEmpty() -> Optional.of(tls(tls));
+            case io.grpc.CompositeChannelCredentials both ->
+                find(both.getChannelCredentials())
+                        .map(channel ->
+                                CompositeChannelCredentials.create(channel, forCalls(both.getCallCredentials())));
+            case io.grpc.ChoiceChannelCredentials choice -> {
+                ChannelCredentials[] supported = choice.getCredentialsList().stream()
+                        .flatMap(one -> find(one).stream())
+                        .toArray(ChannelCredentials[]::new);
+                yield supported.length == 0
+                        ? Optional.empty()
+                        : Optional.of(ChoiceChannelCredentials.create(supported));
+            }
+            case null, default -> Optional.empty();
+        };
     }
 
     private static ChannelCredentials tls(io.grpc.TlsChannelCredentials tls) {

@@ -46,28 +46,22 @@ final class ForeignMessages {
     }
 
     private static MqMessage copyBody(Message source) throws JMSException {
-        if (source instanceof TextMessage text) {
-            return new MqTextMessage(text.getText());
-        }
-        if (source instanceof BytesMessage bytes) {
-            return copyBytes(bytes);
-        }
-        if (source instanceof MapMessage map) {
-            return copyMap(map);
-        }
-        if (source instanceof StreamMessage stream) {
-            return copyStream(stream);
-        }
-        if (source instanceof ObjectMessage object) {
-            MqObjectMessage copy = new MqObjectMessage();
-            copy.setObject(object.getObject());
-            return copy;
-        }
-        // Through the standard interfaces, ActiveMQ's BlobMessage seems to have no body.
-        if (source.getClass().getName().endsWith("BlobMessage")) {
-            throw new MessageFormatException("mq does not support a BlobMessage; send its URL or its bytes");
-        }
-        return new MqMessage();
+        return switch (source) {
+            case TextMessage text -> new MqTextMessage(text.getText());
+            case BytesMessage bytes -> copyBytes(bytes);
+            case MapMessage map -> copyMap(map);
+            case StreamMessage stream -> copyStream(stream);
+            case ObjectMessage object -> {
+                MqObjectMessage copy = new MqObjectMessage();
+                copy.setObject(object.getObject());
+                yield copy;
+            }
+            // Through the standard interfaces, ActiveMQ's BlobMessage seems to have no body.
+            case Message other
+            when other.getClass().getName().endsWith("BlobMessage") ->
+                throw new MessageFormatException("mq does not support a BlobMessage; send its URL or its bytes");
+            default -> new MqMessage();
+        };
     }
 
     private static MqMessage copyBytes(BytesMessage source) throws JMSException {
