@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /** A Derby table that stores one {@link StateTable}. Its statements follow from that table's columns. */
@@ -222,11 +223,6 @@ final class CheckpointTable<K, V> {
     }
 
     private static <T> List<List<T>> batches(Collection<T> rows) {
-        List<T> all = List.copyOf(rows);
-        List<List<T>> batches = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += BATCH_ROWS) {
-            batches.add(all.subList(from, Math.min(all.size(), from + BATCH_ROWS)));
-        }
-        return batches;
+        return rows.stream().gather(Gatherers.windowFixed(BATCH_ROWS)).toList();
     }
 }

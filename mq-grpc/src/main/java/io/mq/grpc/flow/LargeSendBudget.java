@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -51,10 +52,10 @@ public final class LargeSendBudget {
     private final Set<SendReservation> holders = new LinkedHashSet<>();
 
     /** The connections that have waiting calls, in round-robin order. */
-    private final Set<Connection> normalQueue = new LinkedHashSet<>();
+    private final SequencedSet<Connection> normalQueue = new LinkedHashSet<>();
 
     /** The demoted connections that have waiting calls. They are served only while {@link #normalQueue} is empty. */
-    private final Set<Connection> demotedQueue = new LinkedHashSet<>();
+    private final SequencedSet<Connection> demotedQueue = new LinkedHashSet<>();
 
     private enum State {
         /** Neither holds nor waits for a reservation. */
@@ -145,10 +146,8 @@ public final class LargeSendBudget {
     private List<SendReservation> admit() {
         List<SendReservation> admitted = new ArrayList<>();
         while (!normalQueue.isEmpty() || !demotedQueue.isEmpty()) {
-            Connection first = (normalQueue.isEmpty() ? demotedQueue : normalQueue)
-                    .iterator()
-                    .next();
-            SendReservation next = first.waiting.iterator().next();
+            Connection first = (normalQueue.isEmpty() ? demotedQueue : normalQueue).getFirst();
+            SendReservation next = first.waiting.getFirst();
             if (!memory.tryAcquire(next.bytes)) {
                 break;
             }
@@ -167,7 +166,7 @@ public final class LargeSendBudget {
     final class Connection {
 
         /** The pending reservations, in arrival order. */
-        private final Set<SendReservation> waiting = new LinkedHashSet<>();
+        private final SequencedSet<SendReservation> waiting = new LinkedHashSet<>();
 
         private boolean isDemoted;
         private long demotedNanos;

@@ -10,7 +10,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
@@ -37,7 +37,7 @@ public final class SendBuffers {
      * The calls whose unsent responses are charged to this budget. The call that has been stalled longest comes first.
      * Guarded by {@code this}.
      */
-    private final Set<Call<?, ?>> stalled = new LinkedHashSet<>();
+    private final SequencedSet<Call<?, ?>> stalled = new LinkedHashSet<>();
 
     /** The number of open calls with streaming responses. */
     private final AtomicInteger streams = new AtomicInteger();
@@ -87,7 +87,7 @@ public final class SendBuffers {
             call.charged += bytes;
             memory.charge(bytes);
             while (memory.used() > memory.limit() && stalled.size() > 1) {
-                Call<?, ?> longest = stalled.iterator().next();
+                Call<?, ?> longest = stalled.getFirst();
                 remove(longest, true);
                 evicted.add(longest);
             }

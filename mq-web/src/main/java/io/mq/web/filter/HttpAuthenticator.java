@@ -26,9 +26,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -61,7 +61,7 @@ public class HttpAuthenticator {
     private static final int CONNECTIONS_MAX = 10_000;
 
     /** The connections that have sent a password, by id and in LRU order. Guarded by itself. */
-    private final Map<String, ProvenPasswords> connections = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<String, ProvenPasswords> connections = new LinkedHashMap<>(16, 0.75f, true);
 
     private final Semaphore permits = new Semaphore(WAITING_MAX);
 
@@ -309,7 +309,7 @@ public class HttpAuthenticator {
         synchronized (connections) {
             ProvenPasswords passwords = connections.computeIfAbsent(connectionId, id -> new ProvenPasswords());
             if (connections.size() > CONNECTIONS_MAX) {
-                connections.remove(connections.keySet().iterator().next());
+                connections.pollFirstEntry();
             }
             return passwords;
         }

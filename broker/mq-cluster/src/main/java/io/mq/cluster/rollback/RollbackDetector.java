@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * Keeps this node's {@linkplain ProgressMark progress marks}, and the last mark of each peer. A node reveals a mark
@@ -41,7 +42,7 @@ public final class RollbackDetector implements RollbackCheck {
     private final Deque<ProgressMark> own = new ArrayDeque<>();
 
     /** The marks by peer id. The peer that responded last comes last. */
-    private final Map<String, ProgressMark> remembered = new LinkedHashMap<>();
+    private final SequencedMap<String, ProgressMark> remembered = new LinkedHashMap<>();
 
     /** The newest of this node's marks that this process has fsynced. */
     private Optional<ProgressMark> durable = Optional.empty();
@@ -137,7 +138,7 @@ public final class RollbackDetector implements RollbackCheck {
         }
         remembered.put(peerId, next);
         if (remembered.size() > PEERS_MAX) {
-            remembered.remove(remembered.keySet().iterator().next());
+            remembered.pollFirstEntry();
         }
     }
 

@@ -40,8 +40,7 @@ public record TopicScope(List<String> allowed, List<String> denied, List<String>
     private static List<Permission> permissions(List<String> patterns) {
         List<Permission> permissions = new ArrayList<>();
         List<Permission> exceptions = new ArrayList<>();
-        for (int i = patterns.size() - 1; i >= 0; i--) {
-            String pattern = patterns.get(i);
+        for (String pattern : patterns.reversed()) {
             if (pattern.startsWith(EXCEPT)) {
                 exceptions.add(consume(pattern.substring(EXCEPT.length())));
             } else {

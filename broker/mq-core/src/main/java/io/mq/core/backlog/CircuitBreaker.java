@@ -5,6 +5,7 @@ import io.mq.core.message.Unpacker;
 import io.mq.core.message.group.RetryPolicy;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * A circuit breaker that keeps a broken consumer from dead-lettering a whole partition. While the breaker is tripped,
@@ -33,7 +34,7 @@ final class CircuitBreaker {
      * The latest outcome of each recently settled message key, oldest first. True means a permanent failure. Keys are
      * tracked only after a failure, so the map is empty in a healthy queue.
      */
-    private final Map<Long, Boolean> recent = new LinkedHashMap<>();
+    private final SequencedMap<Long, Boolean> recent = new LinkedHashMap<>();
 
     /**
      * The number of acks before the first failure in {@link #recent}. While nothing fails, the breaker only counts acks
@@ -109,7 +110,7 @@ final class CircuitBreaker {
         earlierAcks = Math.max(0, earlierAcks - 1);
         forget(key);
         if (recent.size() == KEYS) {
-            forget(recent.keySet().iterator().next());
+            forget(recent.firstEntry().getKey());
         }
         recent.put(key, hasFailed);
         failures += hasFailed ? 1 : 0;

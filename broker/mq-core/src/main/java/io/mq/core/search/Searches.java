@@ -16,7 +16,6 @@ import io.mq.core.state.topic.Catalog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -259,8 +258,7 @@ public final class Searches {
         if (mayWait) {
             scan.rethrowMiss();
         }
-        List<Findings.Hit> hits = new ArrayList<>(scan.hits());
-        Collections.reverse(hits);
+        List<Findings.Hit> hits = scan.hits().reversed();
         long unsearched = hits.size() < query.messagesMax() ? older.remaining() : 0;
         return new Findings(
                 hits,

@@ -29,9 +29,9 @@ final class ReplicaFiles {
     long end(int partition) throws IOException {
         List<Path> segments = segments(Integer.toString(partition));
         // Search backwards for a segment with a batch, because the newest segment may still be empty.
-        for (int i = segments.size() - 1; i >= 0; i--) {
+        for (Path segment : segments.reversed()) {
             NavigableMap<Long, Integer> batches = new TreeMap<>();
-            long end = scan(segments.get(i), batches);
+            long end = scan(segment, batches);
             if (!batches.isEmpty()) {
                 return end;
             }

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -24,9 +22,7 @@ final class DataFiles {
 
     /** Keeps the directory itself, which may be a mount point. */
     static void deleteContents(Path directory, Set<String> skipped) throws IOException {
-        List<Path> paths = new ArrayList<>(contents(directory, skipped));
-        Collections.reverse(paths);
-        for (Path path : paths) {
+        for (Path path : contents(directory, skipped).reversed()) {
             Files.delete(path);
         }
     }

@@ -3,10 +3,9 @@ package io.mq.core.broker.group;
 import io.mq.core.broker.group.GroupDescription.GroupPartition;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Detects consumers that repeatedly disconnect right after receiving the same message, and therefore never get past it.
@@ -26,7 +25,7 @@ public final class StuckReaders {
     /** The maximum number of consumers tracked. The one that disconnected longest ago is evicted first. */
     private static final int READERS_MAX = 1000;
 
-    private final Map<Reader, Disconnects> disconnects = new LinkedHashMap<>();
+    private final SequencedMap<Reader, Disconnects> disconnects = new LinkedHashMap<>();
 
     /**
      * Identifies the consumer of a partition.
@@ -57,9 +56,7 @@ public final class StuckReaders {
         Disconnects now = new Disconnects(offset, bytes, advice, times);
         disconnects.put(reader, now);
         if (disconnects.size() > READERS_MAX) {
-            Iterator<Reader> eldest = disconnects.keySet().iterator();
-            eldest.next();
-            eldest.remove();
+            disconnects.pollFirstEntry();
         }
         if (times == DISCONNECTS_UNTIL_STUCK) {
             LOG.log(Level.WARNING, text(reader, now));

@@ -40,6 +40,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Gatherers;
 
 /**
  * Schedules the broker's periodic maintenance tasks, such as checkpoints, retention, scrubbing, disk space checks,
@@ -314,8 +315,8 @@ public final class BrokerMaintenance {
     }
 
     private void expire(Shard shard, List<Long> idle, Function<List<Long>, Command<Integer>> command) {
-        for (int from = 0; from < idle.size(); from += EXPIRED_MAX) {
-            List<Long> some = idle.subList(from, Math.min(idle.size(), from + EXPIRED_MAX));
+        for (List<Long> some :
+                idle.stream().gather(Gatherers.windowFixed(EXPIRED_MAX)).toList()) {
             Command<Integer> expiry = command.apply(some);
             expiryTask.start(
                     expiry.type() + " in shard " + shard.number(),

@@ -43,6 +43,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -204,7 +205,7 @@ public final class TransactionPlanner {
 
     private final class Draft {
         /** By shard number. The first entry is the coordinator. */
-        private final Map<Integer, ShardDraft> byShard = new LinkedHashMap<>();
+        private final SequencedMap<Integer, ShardDraft> byShard = new LinkedHashMap<>();
 
         private final List<PlannedBatch> batches = new ArrayList<>();
         private long bytes;
@@ -300,7 +301,7 @@ public final class TransactionPlanner {
             }
             Map<Integer, TransactionParts> parts = new TreeMap<>();
             byShard.forEach((shard, draft) -> parts.put(shard, draft.toParts()));
-            return new TransactionPlan(byShard.keySet().iterator().next(), parts, batches);
+            return new TransactionPlan(byShard.firstEntry().getKey(), parts, batches);
         }
     }
 }

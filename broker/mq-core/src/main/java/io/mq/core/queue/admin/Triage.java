@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Gatherers;
 
 /**
  * Counts, discards or redrives a queue group's dead or parked messages that match a {@link FailureFilter}. It
@@ -177,12 +177,10 @@ public final class Triage {
 
     /** Divides the messages into parts that fit a command, and leaves out the ranges. */
     private static List<List<MessagePlace>> partsOf(List<Match> matches) {
-        List<MessagePlace> messages = matches.stream()
+        return matches.stream()
                 .filter(match -> !match.isRange())
                 .map(Match::place)
-                .toList();
-        return IntStream.iterate(0, from -> from < messages.size(), from -> from + QueueContext.MESSAGES_MAX)
-                .mapToObj(from -> messages.subList(from, Math.min(messages.size(), from + QueueContext.MESSAGES_MAX)))
+                .gather(Gatherers.windowFixed(QueueContext.MESSAGES_MAX))
                 .toList();
     }
 

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Remembers which member owns each key of a partition, among the members with the same {@link Selection}. When memory
@@ -27,7 +28,7 @@ public final class KeyOwners {
     /** For each member, the value of {@link #assignments} when it last got a new key. */
     private final Map<Member, Long> lastAssignments = new HashMap<>();
 
-    private Map<Long, Owner> ownersOldestFirst = new LinkedHashMap<>();
+    private SequencedMap<Long, Owner> ownersOldestFirst = new LinkedHashMap<>();
     private long assignments;
     private boolean isShortageLogged;
 
@@ -69,7 +70,7 @@ public final class KeyOwners {
         });
         charge(ownersOldestFirst.size() - sizeBefore);
         while (ownersOldestFirst.size() > Math.min(sizeBefore, PREFERRED_KEYS_MAX) && !fitsInMemory()) {
-            ownersOldestFirst.remove(ownersOldestFirst.keySet().iterator().next());
+            ownersOldestFirst.pollFirstEntry();
             charge(-1);
             logShortage(member.request);
         }

@@ -7,8 +7,9 @@ import io.mq.core.queue.context.QueueContext;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,7 +37,7 @@ final class Throttle {
     private final long createdNanos;
 
     /** The dispatchers that got no permits, the longest waiting first. */
-    private final Set<Dispatcher> waiting = new LinkedHashSet<>();
+    private final SequencedSet<Dispatcher> waiting = new LinkedHashSet<>();
 
     /** Completes when the leases of the previous coordinator have reached this node. */
     private CompletableFuture<Void> caughtUp;
@@ -90,7 +91,7 @@ final class Throttle {
             wakeAtNextToken();
             return 0;
         }
-        if (!waiting.iterator().next().equals(dispatcher)) {
+        if (!waiting.getFirst().equals(dispatcher)) {
             wakeFirst();
             return 0;
         }
@@ -138,7 +139,7 @@ final class Throttle {
         if (caughtUp == null || caughtUp.isCompletedExceptionally()) {
             caughtUp = context.host().caughtUp();
         }
-        return caughtUp.isDone() && !caughtUp.isCompletedExceptionally();
+        return caughtUp.state() == Future.State.SUCCESS;
     }
 
     private int available() {

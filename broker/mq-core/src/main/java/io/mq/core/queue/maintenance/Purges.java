@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -178,12 +179,12 @@ public final class Purges {
         if (options.isDryRun()) {
             return CompletableFuture.completedFuture(preview);
         }
-        List<Purged.Partition> all = preview.partitions().stream()
+        List<List<Purged.Partition>> steps = preview.partitions().stream()
                 .filter(partition -> partition.before() > 0)
+                .gather(Gatherers.windowFixed(PARTITIONS_PER_STEP))
                 .toList();
         CompletableFuture<?> applied = CompletableFuture.completedFuture(null);
-        for (int from = 0; from < all.size(); from += PARTITIONS_PER_STEP) {
-            List<Purged.Partition> step = all.subList(from, Math.min(all.size(), from + PARTITIONS_PER_STEP));
+        for (List<Purged.Partition> step : steps) {
             applied = applied.thenComposeAsync(
                     done -> QueueContext.all(step.stream().map(change).toList()), context::scan);
         }

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -86,7 +86,7 @@ public final class PasswordChecks {
     private final Semaphore calls = new Semaphore(CALLS_MAX);
 
     /** Digests of the addresses and users that have signed in, oldest first. Guarded by itself. */
-    private final Set<String> proven = new LinkedHashSet<>();
+    private final SequencedSet<String> proven = new LinkedHashSet<>();
 
     /** Whether the last call to an identity store failed. Used to log only one warning per outage. */
     private volatile boolean isStoreFailing;
@@ -237,7 +237,7 @@ public final class PasswordChecks {
             proven.remove(pair);
             proven.add(pair);
             if (proven.size() > PROVEN_MAX) {
-                proven.remove(proven.iterator().next());
+                proven.removeFirst();
             }
         }
     }

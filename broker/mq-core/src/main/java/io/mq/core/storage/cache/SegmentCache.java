@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
@@ -106,7 +107,7 @@ public final class SegmentCache implements Closeable {
     private final Map<TieredSegment, CacheEntry> entries = new LinkedHashMap<>();
 
     /** The segments whose download has not started, oldest first. */
-    private final Map<TieredSegment, CacheEntry> waiting = new LinkedHashMap<>();
+    private final SequencedMap<TieredSegment, CacheEntry> waiting = new LinkedHashMap<>();
 
     private long now;
     private long readAheadResumesAt;
@@ -256,7 +257,7 @@ public final class SegmentCache implements Closeable {
         CacheEntry next = waiting.values().stream()
                 .filter(entry -> entry.isRequested)
                 .findFirst()
-                .orElseGet(() -> waiting.values().iterator().next());
+                .orElseGet(() -> waiting.firstEntry().getValue());
         return admit(next, freeBytes - next.tiered.bytes());
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -28,7 +28,7 @@ final class BatchPositions {
     private final NavigableMap<Key, Run> runs =
             new TreeMap<>(Comparator.comparingLong(Key::segment).thenComparingLong(Key::offset));
 
-    private final Set<Key> oldestFirst = new LinkedHashSet<>();
+    private final SequencedSet<Key> oldestFirst = new LinkedHashSet<>();
     private long bytes;
 
     private record Key(long segment, long offset) {}
@@ -90,7 +90,7 @@ final class BatchPositions {
         oldestFirst.add(key);
         bytes += run.heapBytes() - (replaced == null ? 0 : replaced.heapBytes());
         while (bytes > bytesMax) {
-            remove(oldestFirst.iterator().next());
+            remove(oldestFirst.getFirst());
         }
     }
 

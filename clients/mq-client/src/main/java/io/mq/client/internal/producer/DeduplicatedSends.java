@@ -76,9 +76,9 @@ final class DeduplicatedSends {
 
     private void replaceFirst(PartitionSender sender, List<PendingBatch> parts) {
         PendingBatch whole = sender.withIds.remove();
-        for (int i = parts.size() - 1; i >= 0; i--) {
-            parts.get(i).uncertain = whole.uncertain;
-            sender.withIds.addFirst(parts.get(i));
+        for (PendingBatch part : parts.reversed()) {
+            part.uncertain = whole.uncertain;
+            sender.withIds.addFirst(part);
         }
         sendNext(sender);
     }

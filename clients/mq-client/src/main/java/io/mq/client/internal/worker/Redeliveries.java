@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Keeps a worker from running a message twice at once, or again after it has succeeded. A redelivery <em>joins</em> the
@@ -27,7 +28,7 @@ final class Redeliveries {
     private final Map<Integer, long[]> highestOffsets = new HashMap<>();
 
     /** Jobs whose ack came too late, by message id. The newer lease may be on its way to this worker. */
-    private final Map<String, RefusedAck> refusedAcks = new LinkedHashMap<>();
+    private final SequencedMap<String, RefusedAck> refusedAcks = new LinkedHashMap<>();
 
     Redeliveries(HeldLeases leases) {
         this.leases = leases;
@@ -74,7 +75,7 @@ final class Redeliveries {
         long until = System.nanoTime() + lease.response.leaseDuration().toNanos();
         refusedAcks.put(lease.message.messageId(), new RefusedAck(lease.job, until));
         if (refusedAcks.size() > REFUSED_ACKS_MAX) {
-            refusedAcks.remove(refusedAcks.keySet().iterator().next());
+            refusedAcks.pollFirstEntry();
         }
     }
 

@@ -10,7 +10,7 @@ import java.time.Clock;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -28,7 +28,7 @@ final class MessageReader {
     private final Clock clock;
 
     /** The messages that were returned as expired, oldest first. */
-    private final Set<MessagePlace> returned = new LinkedHashSet<>();
+    private final SequencedSet<MessagePlace> returned = new LinkedHashSet<>();
 
     private final AtomicReference<LeasedMessage> putBack = new AtomicReference<>();
 
@@ -68,7 +68,7 @@ final class MessageReader {
             return false;
         }
         if (returned.size() > RETURNED_MAX) {
-            returned.remove(returned.iterator().next());
+            returned.removeFirst();
         }
         release(leased);
         return true;
