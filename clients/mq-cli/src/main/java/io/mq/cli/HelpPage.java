@@ -111,7 +111,7 @@ final class HelpPage {
             String left = term.hasNext() ? "  " + term.next() : "";
             row.append(left);
             if (meaning.hasNext() && left.length() + 2 <= TERM_COLUMNS) {
-                row.append(" ".repeat(TERM_COLUMNS - left.length())).append(meaning.next());
+                row.repeat(" ", TERM_COLUMNS - left.length()).append(meaning.next());
             }
             row.append('\n');
         }

@@ -42,11 +42,7 @@ public record ConsumerConfig(
         require(creditBytes > 0, "creditBytes must be positive");
         require(creditMessages > 0, "creditMessages must be positive");
         require(pollMessagesMax > 0, "pollMessagesMax must be positive");
-        require(
-                autoCommit
-                        .map(interval -> !interval.isZero() && !interval.isNegative())
-                        .orElse(true),
-                "autoCommit must be positive");
+        require(autoCommit.map(Duration::isPositive).orElse(true), "autoCommit must be positive");
         require(group.isPresent() || consumerId.isEmpty(), "a consumerId requires a group");
     }
 

@@ -61,7 +61,7 @@ public record ProducerConfig(
                 bufferBytesMax >= batchBytesMax,
                 "bufferBytesMax is %d, less than one batch of %d".formatted(bufferBytesMax, batchBytesMax));
         require(!blockMax.isNegative(), "blockMax is negative");
-        require(!deliveryTimeout.isNegative() && !deliveryTimeout.isZero(), "deliveryTimeout must be positive");
+        require(deliveryTimeout.isPositive(), "deliveryTimeout must be positive");
         require(producerId.isEmpty() || producerId.getAsLong() != 0, "producerId must not be 0");
         require(idempotent || producerId.isEmpty(), "a producerId requires an idempotent producer");
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Subscription;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -62,7 +63,7 @@ final class ForwardedBody implements BodySubscriber<BodySource>, BodySource {
     public void close() {
         // Cancel only if the leader's response was not read completely. Cancelling closes the connection to the leader,
         // which could otherwise be reused.
-        if (!piece().isDone() || piece().isCompletedExceptionally()) {
+        if (piece().state() != Future.State.SUCCESS) {
             subscription.cancel();
         }
     }

@@ -19,7 +19,7 @@ final class TextTable {
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < columns; i++) {
-                line.append(row.get(i)).append(" ".repeat(widths[i] - row.get(i).length() + 2));
+                line.append(row.get(i)).repeat(" ", widths[i] - row.get(i).length() + 2);
             }
             text.append(line.toString().stripTrailing()).append('\n');
         }

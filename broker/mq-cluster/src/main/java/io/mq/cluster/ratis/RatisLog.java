@@ -258,9 +258,7 @@ final class RatisLog implements RaftLog {
     public void leave() {
         closing();
         // Close on a new thread, because closing waits for the Ratis threads and the caller may be one of them.
-        Thread closing = new Thread(this::closeDivision, "mq-leave-" + shard);
-        closing.setDaemon(true);
-        closing.start();
+        Thread.ofPlatform().name("mq-leave-" + shard).daemon().start(this::closeDivision);
     }
 
     @Override

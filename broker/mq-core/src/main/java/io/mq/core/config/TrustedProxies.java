@@ -2,7 +2,6 @@ package io.mq.core.config;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -53,14 +52,13 @@ public record TrustedProxies(List<Range> ranges) {
      * Parses an IP address literal, or returns empty. Never performs a DNS lookup, because clients control the text.
      */
     public static Optional<InetAddress> literal(String text) {
+        // The JDK also accepts forms such as "10.1" and "010.0.0.1", which other programs read differently.
+        if (!IPV4.matcher(text).matches() && !IPV6.matcher(text).matches()) {
+            return Optional.empty();
+        }
         try {
-            if (IPV4.matcher(text).matches()) {
-                return Optional.of(InetAddress.getByName(text));
-            }
-            return IPV6.matcher(text).matches()
-                    ? Optional.of(InetAddress.getByName("[" + text + "]"))
-                    : Optional.empty();
-        } catch (UnknownHostException e) {
+            return Optional.of(InetAddress.ofLiteral(text));
+        } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
     }

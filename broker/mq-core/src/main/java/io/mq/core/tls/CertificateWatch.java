@@ -17,11 +17,8 @@ public final class CertificateWatch implements Closeable {
     /** The polling interval. A poll is cheap, because it only reads and hashes a few small files. */
     private static final long SECONDS = 2;
 
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread created = new Thread(task, "mq-certificates");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("mq-certificates").daemon().factory());
 
     private CertificateWatch() {}
 

@@ -190,10 +190,8 @@ public final class ChaosRun extends Campaign<ChaosReport> {
     private List<Thread> startClients(Connection connection) {
         List<Thread> threads = new ArrayList<>();
         for (Client client : workload.clients()) {
-            Thread thread =
-                    new Thread(() -> client.use(connection), client.getClass().getSimpleName());
-            thread.start();
-            threads.add(thread);
+            threads.add(
+                    Thread.ofPlatform().name(client.getClass().getSimpleName()).start(() -> client.use(connection)));
         }
         return threads;
     }

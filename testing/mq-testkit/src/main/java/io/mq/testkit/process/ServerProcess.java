@@ -57,9 +57,7 @@ public final class ServerProcess implements Closeable {
                 .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
                 .start();
         CompletableFuture<Addresses> addresses = new CompletableFuture<>();
-        Thread reader = new Thread(() -> read(process, addresses), "server-output");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform().name("server-output").daemon().start(() -> read(process, addresses));
         return new ServerProcess(process, errors, addresses);
     }
 

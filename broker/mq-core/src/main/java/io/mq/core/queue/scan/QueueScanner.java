@@ -12,6 +12,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -110,7 +111,7 @@ abstract class QueueScanner {
         download = DownloadWaits.untilNextAttempt(miss);
         var _ = download.thenRunAsync(
                 () -> {
-                    if (miss.ready().isDone() && !miss.ready().isCompletedExceptionally()) {
+                    if (miss.ready().state() == Future.State.SUCCESS) {
                         synchronized (this) {
                             resume(topic);
                         }

@@ -30,7 +30,7 @@ public final class Callbacks {
      */
     private static final int RESPONSE_THREADS_MAX = 32;
 
-    private static final ThreadLocal<Boolean> IS_CALLBACK = ThreadLocal.withInitial(() -> false);
+    private static final ScopedValue<Boolean> IS_CALLBACK = ScopedValue.newInstance();
 
     private final ThreadPools pools;
     private final ExecutorService pool;
@@ -75,22 +75,13 @@ public final class Callbacks {
     }
 
     private static Executor asCallbacks(Executor threads) {
-        return task -> threads.execute(() -> runAsCallback(task));
-    }
-
-    private static void runAsCallback(Runnable task) {
-        boolean outer = IS_CALLBACK.get();
-        IS_CALLBACK.set(true);
-        try {
-            task.run();
-        } finally {
-            IS_CALLBACK.set(outer);
-        }
+        return task ->
+                threads.execute(() -> ScopedValue.where(IS_CALLBACK, true).run(task));
     }
 
     /** Returns whether the calling thread is running a callback or a listener. */
     static boolean isCurrent() {
-        return IS_CALLBACK.get();
+        return IS_CALLBACK.isBound();
     }
 
     private Executor limited(int threadsMax) {

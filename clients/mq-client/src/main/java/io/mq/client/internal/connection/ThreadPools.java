@@ -44,9 +44,7 @@ record ThreadPools(ThreadFactory factory) {
                     LOG.log(Level.WARNING, "The thread factory failed; using a daemon thread instead: " + e);
                 }
             }
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
+            return Thread.ofPlatform().name(name).daemon().unstarted(task);
         };
     }
 }

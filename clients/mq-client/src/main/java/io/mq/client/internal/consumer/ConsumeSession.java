@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
  * The client side of the consume protocol for one consumer, across reconnects. In a cluster with several shards, this
@@ -404,9 +405,7 @@ public final class ConsumeSession
         heartbeatMonitor.stop();
         shardStreams.closeAll();
         boolean isClosing = commitsDrained != null;
-        if (!isClosing
-                && stream.firstOutcome().isDone()
-                && !stream.firstOutcome().isCompletedExceptionally()) {
+        if (!isClosing && stream.firstOutcome().state() == Future.State.SUCCESS) {
             // Log the failure, because a consumer with a listener has no poll() that would throw it.
             LOG.log(Level.WARNING, "A consumer of {0} has stopped: {1}", config.topics(), why.getMessage());
         }

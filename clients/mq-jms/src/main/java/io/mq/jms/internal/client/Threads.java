@@ -20,8 +20,7 @@ public final class Threads {
     public static ThreadFactory named(String name) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
+            Thread thread = Thread.ofPlatform().name(name).daemon().unstarted(task);
             thread.setContextClassLoader(loader);
             return thread;
         };

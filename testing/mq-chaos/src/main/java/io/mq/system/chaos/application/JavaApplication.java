@@ -82,8 +82,7 @@ abstract class JavaApplication implements Application {
     }
 
     final void repeat(String side, Turn turn) {
-        Thread thread = new Thread(() -> loop(side, turn), topic + "-" + side);
-        thread.setDaemon(true);
+        Thread thread = Thread.ofPlatform().name(topic + "-" + side).daemon().unstarted(() -> loop(side, turn));
         threads.add(thread);
         thread.start();
     }

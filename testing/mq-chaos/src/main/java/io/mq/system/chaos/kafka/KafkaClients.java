@@ -83,20 +83,17 @@ final class KafkaClients implements AutoCloseable {
 
     /** Starts a loop. Any failure is a finding, because Kafka's clients retry all errors that a fault may cause. */
     void start(String name, Loop loop) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        loop.run();
-                    } catch (InterruptedException | InterruptException e) {
-                        Thread.currentThread().interrupt();
-                    } catch (ExecutionException | RuntimeException e) {
-                        if (!isClosed) {
-                            findings.lost(1, "%s failed: %s".formatted(name, Throwables.getStackTraceAsString(e)));
-                        }
-                    }
-                },
-                name);
-        thread.setDaemon(true);
+        Thread thread = Thread.ofPlatform().name(name).daemon().unstarted(() -> {
+            try {
+                loop.run();
+            } catch (InterruptedException | InterruptException e) {
+                Thread.currentThread().interrupt();
+            } catch (ExecutionException | RuntimeException e) {
+                if (!isClosed) {
+                    findings.lost(1, "%s failed: %s".formatted(name, Throwables.getStackTraceAsString(e)));
+                }
+            }
+        });
         threads.add(thread);
         thread.start();
     }

@@ -99,11 +99,8 @@ public final class LogWorkload implements Workload {
     private static final Duration RETENTION_QUIET_TIME = RETENTION_INTERVAL.multipliedBy(10);
 
     /** The threads that check the partitions in parallel, one per partition. */
-    private static final ExecutorService CHECKERS = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "log-check");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final ExecutorService CHECKERS = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("log-check").daemon().factory());
 
     private final List<PartitionLedger> ledgers = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();

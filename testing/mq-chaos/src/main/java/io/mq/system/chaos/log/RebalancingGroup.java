@@ -66,14 +66,11 @@ final class RebalancingGroup implements Closeable {
     }
 
     private void run(Runnable step) {
-        Thread thread = new Thread(
-                () -> {
-                    while (!isClosing) {
-                        step.run();
-                    }
-                },
-                ledger.group());
-        thread.setDaemon(true);
+        Thread thread = Thread.ofPlatform().name(ledger.group()).daemon().unstarted(() -> {
+            while (!isClosing) {
+                step.run();
+            }
+        });
         threads.add(thread);
         thread.start();
     }
