@@ -47,9 +47,9 @@
 
   <properties>
     <!-- Test JVMs spend much of their time on loading classes and on page faults. Huge pages are optional, so a system
-         without them gets neither an error nor a warning. On two cores, CompletableFuture would start a thread for each
-         task, so the common pool gets the size that the server gives it there. -->
-    <test.jvm>-XX:+UseSerialGC -Xms256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off -XX:+UseTransparentHugePages -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm>
+         without them gets neither an error nor a warning. The common pool gets the size that the server gives it on two
+         cores. -->
+    <test.jvm>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xms256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off -XX:+UseTransparentHugePages -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</test.jvm>
     <!-- Test JVMs exit too soon to benefit from the optimizing compiler, and they share only a few cores.
          Turning that compiler off also shrinks the code cache to 48 MB, so the usual size is set again.
          .mvn/jvm.config does the same for Maven. Compiling methods early takes less CPU time than interpreting them. -->
@@ -71,7 +71,8 @@
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
     <buf.version>1.61.0</buf.version>
-    <derby.version>10.17.1.0</derby.version>
+    <!-- 0.6.0 cannot open a database that a later version has created, which would prevent a rollback. -->
+    <derby.version>10.16.1.1</derby.version>
     <awssdk.version>2.61.10</awssdk.version>
     <ratis.version>3.3.1</ratis.version>
     <slf4j.version>2.0.20</slf4j.version>

@@ -163,6 +163,9 @@
                 <excludes>
                   <!-- Only the broker called it, to protect nodes before 0.5.0. -->
                   <exclude>io.mq.batch.Record#hasExtendedFields()</exclude>
+                  <!-- These lists are not in the released API, and japicmp overlooks that List implements reversed(). -->
+                  <exclude>io.mq.batch.EncodedHeaders</exclude>
+                  <exclude>io.mq.batch.EncodedRecords</exclude>
                 </excludes>
               </parameter>
             </configuration>

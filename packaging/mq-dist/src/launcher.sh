@@ -138,7 +138,8 @@ server() {
     fi
     # A node must not outlive the threads that an OutOfMemoryError has ended, whatever else is replaced.
     # shellcheck disable=SC2086 # The options are several words.
-    exec "$java" -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash $MQ_JAVA_OPTS -jar "$server_jar" "$@"
+    exec "$java" -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash --sun-misc-unsafe-memory-access=allow \
+        $MQ_JAVA_OPTS -jar "$server_jar" "$@"
 }
 
 secure() {

@@ -594,6 +594,22 @@ public abstract class RequestsContract {
         assertStatus(200, get(TOPIC, 200).with("X-Folded: a\r\n b\r\n c", "X-Empty:"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"chunked, gzip", "gzip, chunked", "gzip", "gzip\r\nTransfer-Encoding: chunked"})
+    void transferCodingsOtherThanChunkedAreRefused(String codings) throws IOException {
+        try (Socket client =
+                new Socket(http.server().getAddress(), http.server().getPort())) {
+            client.setSoTimeout(60_000);
+            String request = "POST %s HTTP/1.1\r\nHost: mq\r\nTransfer-Encoding: %s\r\n\r\n1\r\nx\r\n0\r\n\r\n"
+                    .formatted(MESSAGES, codings);
+            client.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+
+            assertThat(client.getInputStream().readNBytes(12))
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo("HTTP/1.1 400");
+        }
+    }
+
     @Test
     void chunkedRequestGetsContinueBeforeItsFirstChunk() throws IOException {
         try (Socket client =

@@ -57,6 +57,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.glassfish.grizzly.http.HttpCodecFilter;
 import org.glassfish.grizzly.http.server.HttpHandler;
 import org.glassfish.grizzly.http.server.HttpServer;
 import org.glassfish.grizzly.http.server.NetworkListener;
@@ -74,6 +75,11 @@ import org.glassfish.jersey.servlet.ServletContainer;
 
 /** Runs the REST API on a real broker and disk, with Grizzly and Jersey as in Payara Micro. */
 public final class WebFixture implements AutoCloseable {
+
+    static {
+        // As the launcher does.
+        System.setProperty(HttpCodecFilter.STRICT_HEADER_VALUE_VALIDATION_RFC_9110, "false");
+    }
 
     private static final String WORKERS = "http-worker";
 

@@ -115,7 +115,7 @@ public final class KafkaDecompression {
         try {
             return new KafkaDecompression(target, bytesMax).read(codec, compressed.slice());
         } catch (IOException | LZ4Exception | BufferUnderflowException | IndexOutOfBoundsException e) {
-            // A SnappyError means that memory or the native library is missing, for which no reader may skip a batch.
+            // A SnappyError means that memory is missing, for which no reader may skip a batch.
             throw new InvalidBatchException("the records cannot be decompressed from %s: %s".formatted(codec, e));
         }
     }

@@ -26,7 +26,7 @@ class QueueAdminTest extends WithRealBroker {
 
     private void publishAndReject(String... payloads) {
         publish(payloads);
-        try (QueueWorker worker = work(config(), message -> {
+        try (QueueWorker _ = work(config(), message -> {
             throw SettleException.reject("no address");
         })) {
             eventually(() -> assertThat(settled).hasSameSizeAs(payloads));

@@ -270,8 +270,7 @@ class QueueWorkerTest extends WithRealBroker {
             });
             eventually(() -> assertThat(deliveries).hasSize(1));
             relay.cut();
-            try (QueueWorker other =
-                    client.worker(WorkerConfig.group(GROUP, TOPIC).build(), message -> {})) {
+            try (QueueWorker _ = client.worker(WorkerConfig.group(GROUP, TOPIC).build(), message -> {})) {
                 eventually(() -> assertThat(queueStats().acknowledged()).isEqualTo(3));
             }
 

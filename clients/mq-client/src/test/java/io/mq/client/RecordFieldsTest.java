@@ -63,7 +63,7 @@ class RecordFieldsTest extends WithRealBroker {
     @Test
     void deadLettersEditsAndRedrivesKeepThem() {
         producer.send(message()).join();
-        try (QueueWorker worker = work(config(), message -> {
+        try (QueueWorker _ = work(config(), message -> {
             throw SettleException.reject("unknown key");
         })) {
             eventually(() -> assertThat(queueStats().dead()).isOne());

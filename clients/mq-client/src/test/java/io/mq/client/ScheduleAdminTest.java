@@ -45,7 +45,7 @@ class ScheduleAdminTest extends WithRealBroker {
                 admin.schedules().declare(TOPIC, "s", timing, Message.of("")).join();
         CompletableFuture<LeasedMessage> first = new CompletableFuture<>();
 
-        try (QueueWorker worker = work(config(), first::complete)) {
+        try (QueueWorker _ = work(config(), first::complete)) {
             assertThat(first.join().dueAt())
                     .map(due -> due.toEpochMilli() % 1000)
                     .contains(declared.nextTimes().get(0).toEpochMilli() % 1000);

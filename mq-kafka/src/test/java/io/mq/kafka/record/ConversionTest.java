@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -157,7 +158,10 @@ class ConversionTest {
 
         assertThat(inward(withSnappyBody(plain, Snappy.compress(records))).map(RecordBatch::count))
                 .contains(2);
-        assertThat(inward(withSnappyBody(plain, claimingTwoGigabytes))).isEmpty();
+        assertThat(inward(withSnappyBody(plain, Snappy.compress(new byte[BYTES_MAX + 1]))))
+                .isEmpty();
+        assertThatThrownBy(() -> inward(withSnappyBody(plain, claimingTwoGigabytes)))
+                .isInstanceOf(InvalidRecordException.class);
     }
 
     @Test

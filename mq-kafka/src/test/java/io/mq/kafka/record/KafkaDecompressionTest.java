@@ -1,7 +1,6 @@
 package io.mq.kafka.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.Zstd;
 import io.mq.batch.InvalidBatchException;
@@ -107,11 +106,12 @@ class KafkaDecompressionTest {
 
     /** Readers skip a malformed batch, so this would lose acknowledged records. */
     @Test
-    void missingNativeLibraryIsNotMistakenForAMalformedBatch() throws Exception {
+    void snappyIsReadWithoutItsNativeLibrary() throws Exception {
         URL[] jars = Stream.of(KafkaCodec.class, SnappyError.class, Zstd.class, Bits.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
-        ByteBuffer compressed = ByteBuffer.wrap(compress(KafkaCodec.SNAPPY, content(10)));
+        byte[] content = content(10);
+        ByteBuffer compressed = ByteBuffer.wrap(compress(KafkaCodec.SNAPPY, content));
         try (URLClassLoader withoutLibraries = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader()) {
             @Override
             public URL getResource(String name) {
@@ -128,10 +128,8 @@ class KafkaDecompressionTest {
                     .loadClass(KafkaDecompression.class.getName())
                     .getMethod("of", codec, ByteBuffer.class, int.class, scratch.getClass());
 
-            assertThatThrownBy(() -> of.invoke(null, snappy, compressed, 10, scratch))
-                    .cause()
-                    .isInstanceOf(Error.class)
-                    .hasMessageContaining("FAILED_TO_LOAD_NATIVE_LIBRARY");
+            assertThat(of.invoke(null, snappy, compressed, 10, scratch))
+                    .isEqualTo(Optional.of(ByteBuffer.wrap(content)));
         }
     }
 

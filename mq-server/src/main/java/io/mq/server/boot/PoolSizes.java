@@ -25,8 +25,7 @@ public final class PoolSizes {
                 Long.toString(used),
                 "org.apache.ratis.thirdparty.io.netty.availableProcessors",
                 Long.toString(used),
-                // With only one thread in the common pool, CompletableFuture would start a new thread for every async
-                // stage. Ratis runs such a stage for each log entry.
+                // Ratis runs a stage of each log entry in the common pool, which one slow task must not hold up.
                 "java.util.concurrent.ForkJoinPool.common.parallelism",
                 Long.toString(Math.max(2, used - 1)));
     }

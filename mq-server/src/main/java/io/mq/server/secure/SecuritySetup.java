@@ -71,7 +71,7 @@ final class SecuritySetup {
                                 authorityFolders.existing().get())
                         : CertificateAuthorities.create(
                                 authorityFolders.created().orElse(defaultAuthorityFolder()));
-                Closeable lock = lock()) {
+                Closeable _ = lock()) {
             SecureReport report = new SecureReport(
                     "%s is secured: from its next start, the node uses TLS and requires authentication."
                             .formatted(dataDirectory));
@@ -121,7 +121,7 @@ final class SecuritySetup {
     /** Writes a file from which the node creates an administrator at its next start. */
     SecureReport addAdministrator(String user, boolean revokesTokens) throws IOException, StartupFailedException {
         requireSecured();
-        try (Closeable lock = lock()) {
+        try (Closeable _ = lock()) {
             Administrator administrator = administrator(user, revokesTokens);
             folder.put(administrator);
             owner.chownWithFiles(folder.path());

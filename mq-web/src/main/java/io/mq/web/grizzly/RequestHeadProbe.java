@@ -1,6 +1,7 @@
 package io.mq.web.grizzly;
 
 import io.mq.web.request.OtherApplications;
+import io.mq.web.transport.Upload;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.glassfish.grizzly.Buffer;
@@ -29,6 +30,7 @@ final class RequestHeadProbe extends HttpProbe.Adapter {
     public void onHeaderParseEvent(Connection connection, HttpHeader head, int size) {
         HttpRequestPacket request = (HttpRequestPacket) head;
         requireSafeLines((Buffer) HEAD_BYTES.get(head), size);
+        Upload.requireDecodable(request.getHeaders().values(Header.TransferEncoding));
         declineUpgrade(request);
     }
 

@@ -17,6 +17,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -136,6 +137,12 @@ public final class ServletTransport implements AutoCloseable {
         long declared = request.getContentLengthLong();
         Upload upload =
                 new Upload(exchange, declared, bodyBytesMax, () -> CompletableFuture.runAsync(signIn, Runnable::run));
+        try {
+            Upload.requireDecodable(Collections.list(request.getHeaders("Transfer-Encoding")));
+        } catch (BrokerException e) {
+            exchange.refuse(e);
+            return List.of();
+        }
         String upgrade = request.getHeader("Upgrade");
         if (upgrade != null && !upgrade.startsWith("h2c") && request.getHeader("Transfer-Encoding") != null) {
             // Payara would not decode the chunks.

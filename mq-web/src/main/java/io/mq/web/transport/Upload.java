@@ -70,6 +70,18 @@ public final class Upload {
     }
 
     /**
+     * Refuses every Transfer-Encoding but one "chunked". Payara would take another body as empty, or leave it compressed.
+     *
+     * @throws BrokerException for any other values
+     */
+    public static void requireDecodable(Iterable<String> transferCodings) {
+        String codings = String.join(", ", transferCodings);
+        if (!codings.isEmpty() && !codings.equalsIgnoreCase("chunked")) {
+            throw Field.invalid("Transfer-Encoding", "must be chunked, without another coding");
+        }
+    }
+
+    /**
      * Appends a part of the body. The bytes are copied, because a small slice would keep Grizzly's whole read buffer in
      * memory.
      */

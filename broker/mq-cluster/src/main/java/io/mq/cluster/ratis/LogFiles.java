@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,7 +15,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
  * Checks and repairs the Ratis segment files before Ratis opens them. Recovery in Ratis has these problems:
@@ -31,6 +34,8 @@ import org.apache.ratis.server.protocol.TermIndex;
  * affected entry.
  */
 record LogFiles(Disk disk) {
+
+    static final String CONFIGURATION = "raft-meta.conf";
 
     private static final Logger LOG = System.getLogger(LogFiles.class.getName());
 
@@ -80,11 +85,7 @@ record LogFiles(Disk disk) {
     /** Like {@link #prepare(Path)}, for the directory of one closed log's segment files. */
     int prepareLog(Path current) throws IOException {
         requireVote(current.resolve(VoteFile.NAME));
-        Path configuration = current.resolve(MetadataFiles.CONFIGURATION);
-        if (isEmpty(configuration)) {
-            // A full disk has erased it. Ratis finds the configuration in the log.
-            disk.delete(configuration);
-        }
+        deleteIfUnreadable(current.resolve(CONFIGURATION));
         List<Segment> segments = segments(current);
         int largest = 0;
         for (int i = 0; i < segments.size(); i++) {
@@ -205,6 +206,19 @@ record LogFiles(Disk disk) {
             throw new DamagedLogException(
                     "%s is empty, so this node has lost the record of its vote: its disk was full or failed; %s"
                             .formatted(file, ADVICE));
+        }
+    }
+
+    /** A full disk can leave the file empty or cut off. Without it, Ratis finds the configuration in the log. */
+    private void deleteIfUnreadable(Path configuration) throws IOException {
+        try {
+            if (disk.status(configuration).isPresent()
+                    && !LogEntryProto.parseFrom(Files.readAllBytes(configuration))
+                            .hasConfigurationEntry()) {
+                disk.delete(configuration);
+            }
+        } catch (InvalidProtocolBufferException _) {
+            disk.delete(configuration);
         }
     }
 

@@ -444,11 +444,6 @@ final class ReplicaStateMachine extends BaseStateMachine
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto changed) {
-        metadata.requireStored(LogEntryProto.newBuilder()
-                .setTerm(term)
-                .setIndex(index)
-                .setConfigurationEntry(changed)
-                .build());
         context.events.changed();
     }
 

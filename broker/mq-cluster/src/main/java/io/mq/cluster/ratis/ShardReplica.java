@@ -183,6 +183,11 @@ public final class ShardReplica {
      * full, the log stays closed and {@link #isOutOfSpace} is true.
      */
     public void reopen() throws IOException {
+        if (isClosed() && !hasSpaceToReopen()) {
+            // If Ratis cannot store a configuration, it closes the log without telling the state machine why.
+            isReopenRefused = true;
+            return;
+        }
         RaftServer server = node.server();
         RaftGroup group = RaftGroup.valueOf(node.group(shard));
         RatisLog log = node.log(shard);

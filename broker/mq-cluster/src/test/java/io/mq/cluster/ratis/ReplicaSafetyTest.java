@@ -2,7 +2,6 @@ package io.mq.cluster.ratis;
 
 import static io.mq.core.journal.RecordingStateMachine.command;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -14,7 +13,6 @@ import io.mq.cluster.ratisfixes.VoteFile;
 import io.mq.core.command.LogPosition;
 import io.mq.core.error.BrokerException;
 import io.mq.core.error.Reason;
-import io.mq.core.file.DiskFullException;
 import io.mq.core.file.NioDisk;
 import io.mq.core.file.PropertiesFile;
 import io.mq.core.journal.RaftJournalConfig;
@@ -23,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,6 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -52,6 +50,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Reproduces scenarios in which other Raft implementations have lost or invented entries. {@link ReplicaGroupTest}
@@ -373,24 +373,35 @@ class ReplicaSafetyTest {
     }
 
     @Test
-    void configurationThatAFullDiskHasErasedIsStoredAgain() throws IOException {
-        Replica full = quietFollowerOf(group.leader());
-        Path file = fileOf(full, "current/" + MetadataFiles.CONFIGURATION);
-        LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-        StateMachine.EventApi events = full.division().getStateMachine().event();
-        Runnable apply = () ->
-                events.notifyConfigurationChanged(entry.getTerm(), entry.getIndex(), entry.getConfigurationEntry());
-        Files.write(file, new byte[0]);
+    @EnabledOnOs(OS.LINUX)
+    void configurationThatAFullDiskHasRefusedIsStoredAfterAReopening() throws IOException {
+        Replica leader = group.leader();
+        Replica full = quietFollowerOf(leader);
+        Path file = fileOf(full, "current/" + LogFiles.CONFIGURATION);
+        long before = LogEntryProto.parseFrom(Files.readAllBytes(file)).getIndex();
+        Files.createSymbolicLink(Path.of(file + ".tmp"), Path.of("/dev/full"));
 
-        full.gate().refusesMetadata = true;
-        assertThatThrownBy(apply::run).hasCauseInstanceOf(DiskFullException.class);
-        assertThat(full.shard().isOutOfSpace()).isTrue();
-        full.gate().refusesMetadata = false;
-        apply.run();
-        assertThat(file).hasBinaryContent(entry.toByteArray());
-
-        full.shard().suspend();
+        // Each new leader appends the configuration.
+        group.stop(leader);
+        await().atMost(SOON).until(() -> full.shard().whyToReopen().isPresent());
+        group.start(leader.id());
         full.shard().reopen();
+
+        submit(group.leader(), "after");
+        group.awaitAgreement("after");
+        assertThat(LogEntryProto.parseFrom(Files.readAllBytes(file)).getIndex()).isGreaterThan(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 7})
+    void replicaStartsWithAConfigurationThatIsCutOff(int bytes) throws IOException {
+        Replica full = quietFollowerOf(group.leader());
+        Path file = fileOf(full, "current/" + LogFiles.CONFIGURATION);
+        group.stop(full);
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), bytes));
+
+        group.start(full.id());
+
         submit(group.leader(), "after");
         group.awaitAgreement("after");
     }

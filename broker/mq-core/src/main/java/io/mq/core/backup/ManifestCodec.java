@@ -103,7 +103,7 @@ final class ManifestCodec {
         List<Manifest.ShardFiles> shards = new ArrayList<>();
         try {
             body.lines().skip(1).forEach(line -> decodeLine(line.split(" "), shards));
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException | NoSuchElementException e) {
             throw new IllegalArgumentException("a line is incomplete or out of order", e);
         }
         return new Manifest(summary, shards);
@@ -122,10 +122,12 @@ final class ManifestCodec {
             case "segment" -> {
                 // SnapshotPiece rejects a path that leads out of the data directory.
                 String path = new SnapshotPiece(fields[1], 0).name();
-                last(shards).segments().add(new Manifest.Segment(path, Long.parseLong(fields[2]), new ArrayList<>()));
+                shards.getLast()
+                        .segments()
+                        .add(new Manifest.Segment(path, Long.parseLong(fields[2]), new ArrayList<>()));
             }
-            case "part" -> last(last(shards).segments()).parts().add(object(fields));
-            case "tiered" -> last(shards).tiered().add(object(fields));
+            case "part" -> shards.getLast().segments().getLast().parts().add(object(fields));
+            case "tiered" -> shards.getLast().tiered().add(object(fields));
             default -> throw new IllegalArgumentException("a line starts with the unknown word " + fields[0]);
         }
     }
@@ -135,9 +137,5 @@ final class ManifestCodec {
             throw new IllegalArgumentException("'%s' is not an object name".formatted(fields[1]));
         }
         return new StoredObject(fields[1], Long.parseLong(fields[2]), HexFormat.fromHexDigits(fields[3]));
-    }
-
-    private static <T> T last(List<T> list) {
-        return list.getLast();
     }
 }

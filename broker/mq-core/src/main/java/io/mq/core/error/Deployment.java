@@ -21,8 +21,7 @@ public final class Deployment {
 
     /**
      * Starts the JDK's thread for the timeouts of futures. That thread never ends, and keeps its creator's context class
-     * loader, inheritable thread-local values and the classes on the creator's stack. So a thread of the common pool
-     * creates it here, with only JDK code on its stack.
+     * loader and inheritable thread-local values. So a thread of the common pool creates it here.
      */
     public static void startTimeoutThread() {
         CountDownLatch started = new CountDownLatch(1);

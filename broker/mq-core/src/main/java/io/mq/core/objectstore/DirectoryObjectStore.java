@@ -66,9 +66,9 @@ final class DirectoryObjectStore implements ObjectStore {
     public void put(String key, long bytes, Content content) throws IOException {
         Path target = path(key);
         Path temporary = call(this::prepareUpload);
-        try (Closeable deletion = () -> run(() -> disk.delete(temporary))) {
+        try (Closeable _ = () -> run(() -> disk.delete(temporary))) {
             DiskFile file = call(() -> disk.create(temporary));
-            try (Closeable closing = () -> run(file::close);
+            try (Closeable _ = () -> run(file::close);
                     InputStream in = new ExactInput(content.open(), key, bytes)) {
                 write(in, bytes, file);
                 run(file::force);

@@ -196,7 +196,7 @@ public final class SnapshotRestore {
         DataDirectory.createPrivately(disk, root);
         // Set the owner now, because a retry determines the node's OS user from the owner of this directory.
         context.chown().accept(root);
-        try (Closeable lock = DataDirectory.lockFor(StartBlocker.RESTORE, disk, root)) {
+        try (Closeable _ = DataDirectory.lockFor(StartBlocker.RESTORE, disk, root)) {
             // A node may have run here while the snapshot was verified.
             requireEmptyDirectory();
             if (isResumed) {

@@ -76,7 +76,7 @@ public final class Recovery {
         requireDataDirectory();
         // A dry run must not create the lock file. If that file is missing, no node is running anyway.
         boolean needsLock = !options.isDryRun || disk.exists(root.resolve("lock"));
-        try (Closeable lock = needsLock ? DataDirectory.lockFor(StartBlocker.RECOVER, disk, root) : null) {
+        try (Closeable _ = needsLock ? DataDirectory.lockFor(StartBlocker.RECOVER, disk, root) : null) {
             boolean isResumed = StartBlocker.RECOVER.isSet(disk, root) && disk.exists(root.resolve(PLAN));
             RecoveryPlan plan = isResumed
                     ? CheckedFile.read(disk, root.resolve(PLAN), RecoveryPlan::decode)

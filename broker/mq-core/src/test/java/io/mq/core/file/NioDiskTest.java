@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.lang.management.BufferPoolMXBean;
-import java.lang.management.ManagementFactory;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
@@ -62,24 +60,17 @@ class NioDiskTest extends DiskContract {
      */
     @Test
     @Tag("slow")
-    void largeReadsAndWritesUseLittleDirectMemory() throws IOException {
+    void largeReadsAndWritesAreSplit() throws IOException {
         byte[] content = new byte[64 << 20];
         new Random(1).nextBytes(content);
         byte[] read = new byte[content.length];
-        long before = directBytes();
         try (DiskFile file = disk.create(temporary.resolve("file"))) {
+            assertThat(file.write(ByteBuffer.wrap(content), 0)).isLessThanOrEqualTo(8 << 20);
             file.writeFully(ByteBuffer.wrap(content), 0);
+            assertThat(file.read(ByteBuffer.wrap(read), 0)).isLessThanOrEqualTo(8 << 20);
             assertThat(file.readFully(ByteBuffer.wrap(read), 0)).isEqualTo(content.length);
         }
         assertThat(Arrays.equals(read, content)).isTrue();
-        assertThat(directBytes() - before).isLessThan(content.length / 2);
-    }
-
-    private static long directBytes() {
-        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                .filter(pool -> pool.getName().equals("direct"))
-                .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                .sum();
     }
 
     /** Proves that {@code force()} really calls the file channel: a no-op would not fail on a closed file. */

@@ -29,6 +29,6 @@ public final class BuilderPool {
 
     /** Returns a builder to the pool. The builder must be empty. */
     void release(BatchBuilder builder) {
-        boolean kept = builders.offer(builder);
+        var _ = builders.offer(builder); // A full pool discards it.
     }
 }

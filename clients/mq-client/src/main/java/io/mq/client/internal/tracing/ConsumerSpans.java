@@ -73,7 +73,7 @@ record ConsumerSpans(Tracer tracer, ConsumerConfig config) {
     void process(ConsumedMessage message, MessageListener listener) throws Exception {
         SpanBuilder builder = Conventions.process(tracer, message.topic(), TraceHeaders.read(message));
         Span span = start(Conventions.withMessage(builder, message.partition(), message.offset()));
-        try (Scope scope = Context.root().with(span).makeCurrent()) {
+        try (Scope _ = Context.root().with(span).makeCurrent()) {
             listener.onMessage(message);
         } catch (Throwable e) {
             Conventions.recordOutcome(span, e);

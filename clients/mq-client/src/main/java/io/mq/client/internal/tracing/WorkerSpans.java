@@ -34,7 +34,7 @@ final class WorkerSpans {
         Span span = start(Conventions.process(tracer, message.topic(), creation), message);
         Context context = Context.root().with(span);
         Action action = Action.ACK;
-        try (Scope scope = context.makeCurrent()) {
+        try (Scope _ = context.makeCurrent()) {
             listener.onMessage(message);
         } catch (Throwable e) {
             action = e instanceof SettleException settle ? settle.settlement().getAction() : Action.NACK;

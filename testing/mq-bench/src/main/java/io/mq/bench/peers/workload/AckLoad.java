@@ -50,7 +50,7 @@ record AckLoad(int workers, QueueClient.Order order) implements Load {
         long acks = 0;
         while (!rate.isComplete()) {
             Acknowledgements confirmed = new Acknowledgements();
-            try (Closeable group = ((QueueClient) turn.client())
+            try (Closeable _ = ((QueueClient) turn.client())
                     .work(topic, turn.topics().newName(), workers, order, Deliveries.IGNORED, confirmed)) {
                 confirmed.await(EDGE_MESSAGES, TIMEOUT);
                 long cpuBefore = turn.serverCpu().nanos();

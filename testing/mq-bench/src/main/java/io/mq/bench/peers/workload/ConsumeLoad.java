@@ -29,7 +29,7 @@ record ConsumeLoad(Traffic traffic, int bytes) implements Load {
         long received = 0;
         while (nanos < turn.budget().measured().toNanos()) {
             Arrivals arrivals = new Arrivals(messages);
-            try (Closeable consumer = turn.client().with(traffic).consume(topic, arrivals)) {
+            try (Closeable _ = turn.client().with(traffic).consume(topic, arrivals)) {
                 nanos += arrivals.await(TIMEOUT);
             }
             received += messages;

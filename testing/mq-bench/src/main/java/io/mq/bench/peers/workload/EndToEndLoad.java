@@ -46,7 +46,7 @@ class EndToEndLoad implements Load {
         Delays delays = new Delays(1 + leadIn, measured);
         Acknowledgements acknowledgements = new Acknowledgements();
         try (Publisher publisher = turn.client().publisher(topic, PublishMode.PROMPT, acknowledgements);
-                Closeable consumer = consume(turn.client(), topic, delays)) {
+                Closeable _ = consume(turn.client(), topic, delays)) {
             // Connecting to a new topic or joining a group can take longer than the lead-in.
             publisher.publish(new byte[bytes]);
             acknowledgements.await(1, TIMEOUT);

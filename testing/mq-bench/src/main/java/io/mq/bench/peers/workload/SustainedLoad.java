@@ -34,7 +34,7 @@ final class SustainedLoad implements Load {
         Acknowledgements acknowledged = new Acknowledgements();
         Acknowledgements received = new Acknowledgements();
         try (Publisher publisher = turn.client().publisher(topic, PublishMode.BATCHED, acknowledged);
-                Closeable consumer = turn.client().consume(topic, new CountedDeliveries(received))) {
+                Closeable _ = turn.client().consume(topic, new CountedDeliveries(received))) {
             // The first message keeps connection setup out of the measurement.
             publisher.publish(payload);
             acknowledged.await(1, TIMEOUT);
