@@ -137,6 +137,12 @@
                   <pattern>io.mq.proto.MessageQueueServiceGrpc</pattern>
                   <shadedPattern>io.mq.shaded.proto.MessageQueueServiceGrpc</shadedPattern>
                 </relocation>
+                <!-- Hides the Flight Recorder from Netty, whose listener there would keep an undeployed application in
+                     memory. This package does not exist. -->
+                <relocation>
+                  <pattern>jdk.jfr</pattern>
+                  <shadedPattern>io.mq.shaded.jdk.jfr</shadedPattern>
+                </relocation>
                 <!-- Netty derives the name of its native library from its package. -->
                 <relocation>
                   <pattern>META-INF/native/libnetty</pattern>

@@ -166,7 +166,7 @@
         <javadoc sourcepath="../../@{module}/@{sources}" destdir="${stage}/@{id}" classpathref="maven.compile.classpath"
                  packagenames="io.mq.*" excludepackagenames="io.mq.*.internal.*"
                  windowtitle="@{id} ${project.version}" encoding="UTF-8" locale="en" failonerror="true">
-          <arg line="-quiet -notimestamp -Xdoclint:all,-missing -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC"/>
+          <arg line="-quiet -notimestamp --no-fonts -Xdoclint:all,-missing -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC"/>
         </javadoc>
         <jar destfile="${base}-javadoc.jar" basedir="${stage}/@{id}"/>
       </sequential>

@@ -77,8 +77,8 @@ class ConsumerGroupsTest {
         server.createTopic("b", 1);
         server.publish("a", "x");
         server.publish("b", "x");
-        var unused = server.queue().commitOffset(Requests.commit("a", "g", 0, 1));
-        unused = server.queue().commitOffset(Requests.commit("b", "g", 0, 0));
+        var _ = server.queue().commitOffset(Requests.commit("a", "g", 0, 1));
+        var _ = server.queue().commitOffset(Requests.commit("b", "g", 0, 0));
 
         DescribeConsumerGroupResponse group = describe("g");
 

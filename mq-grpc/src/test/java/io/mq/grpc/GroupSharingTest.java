@@ -102,8 +102,8 @@ class GroupSharingTest {
         leaving.await(5);
         SubscribeClient staying = server.subscribe(Requests.member("t", "g", "staying"));
         await().until(() -> owners("g").getOrDefault("staying", List.of()).size() == 1);
-        var unused = server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
-        unused = server.queue().commitOffset(Requests.commit("t", "g", 1, 1));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 0, 2));
+        var _ = server.queue().commitOffset(Requests.commit("t", "g", 1, 1));
         int movedAlready = owners("g").get("staying").get(0);
 
         leaving.cancel();

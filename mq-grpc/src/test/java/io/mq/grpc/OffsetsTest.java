@@ -73,11 +73,11 @@ class OffsetsTest {
 
     @Test
     void staleCommitDoesNotChangeMetadata() {
-        var unused = server.queue()
+        var _ = server.queue()
                 .commitOffset(Requests.commit("t", "g", 0, 2).toBuilder()
                         .setMetadata("two")
                         .build());
-        unused = server.queue()
+        var _ = server.queue()
                 .commitOffset(Requests.commit("t", "g", 0, 1).toBuilder()
                         .setMetadata("one")
                         .build());

@@ -227,11 +227,11 @@ class TransactStreamTest {
         headers.put(AuthInterceptor.AUTHORIZATION, "Bearer mq_token");
         ClientInterceptor token = MetadataUtils.newAttachHeadersInterceptor(headers);
         var admin = AdminServiceGrpc.newBlockingStub(secured.channel()).withInterceptors(token);
-        var unused = admin.ping(PingRequest.getDefaultInstance());
+        var _ = admin.ping(PingRequest.getDefaultInstance());
         leadership.nobodyLeads();
         open(secured.calls().withInterceptors(token));
         // The server answers this call after it has received the stream.
-        unused = admin.ping(PingRequest.getDefaultInstance());
+        var _ = admin.ping(PingRequest.getDefaultInstance());
         leadership.thisNodeLeads();
         secured.disk().holdFsyncs();
         commit("t", "running");

@@ -3,7 +3,9 @@ package io.mq.web;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mq.web.RawHttp.Answer;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -618,16 +620,14 @@ public abstract class RequestsContract {
             PrintStream out = new PrintStream(client.getOutputStream(), true, StandardCharsets.UTF_8);
             out.print("POST /api/v1/topics HTTP/1.1\r\nHost: mq\r\nConnection: close\r\n" + JSON
                     + "\r\nTransfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n");
-            String interim = "HTTP/1.1 100 Continue\r\n\r\n";
-            assertThat(client.getInputStream().readNBytes(interim.length()))
-                    .asString(StandardCharsets.UTF_8)
-                    .isEqualTo(interim);
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));
+            // Payara adds headers to the interim response.
+            assertThat(in.lines().takeWhile(line -> !line.isEmpty()).toList()).startsWith("HTTP/1.1 100 Continue");
 
             out.print("1b\r\n{\"name\":\"t\",\"partitions\":9}\r\n0\r\n\r\n");
 
-            assertThat(client.getInputStream().readAllBytes())
-                    .asString(StandardCharsets.UTF_8)
-                    .startsWith("HTTP/1.1 409");
+            assertThat(in.readLine()).startsWith("HTTP/1.1 409");
         }
     }
 

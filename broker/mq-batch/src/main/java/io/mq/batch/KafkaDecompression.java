@@ -99,7 +99,7 @@ public final class KafkaDecompression {
         if ((flags & LZ4_CONTENT_SIZE) != 0 && in.getLong() != records.remaining()) {
             return false;
         }
-        var unusedHeaderChecksum = in.get();
+        var _ = in.get(); // The header's checksum.
         int checksumBytes = (flags & LZ4_BLOCK_CHECKSUMS) == 0 ? 0 : Integer.BYTES;
         int prefix = in.getInt();
         for (; (prefix & Integer.MAX_VALUE) != 0; prefix = in.getInt()) {

@@ -86,6 +86,7 @@ public class BrokerBean {
     @PostConstruct
     void start() {
         Deployment.startTimeoutThread();
+        Deployment.initializeNetty();
 
         try {
             Config others = ConfigProvider.getConfig();

@@ -102,8 +102,8 @@ final class ListedConnection {
                 "an operator closed this consumer's connection; start the consumer again to resume");
         List.copyOf(consumers).forEach(call -> call.end(StatusMapping.toException(reason)));
         // The HTTP/2 handler sends GOAWAY and then waits for open streams, so the second close bypasses it.
-        var unusedClose = socket.close();
-        var unusedTimer = socket.eventLoop()
+        var _ = socket.close();
+        var _ = socket.eventLoop()
                 .schedule(() -> socket.unsafe().close(socket.newPromise()), CLOSE_GRACE_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

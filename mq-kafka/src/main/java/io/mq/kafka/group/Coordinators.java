@@ -176,7 +176,7 @@ final class Coordinators implements AutoCloseable {
     private void fencePredecessors(Coordinator coordinator) {
         if (isCurrent(coordinator)) {
             var _ = groups.fence(coordinator.epoch()).exceptionally(failure -> {
-                var unusedRetry = maintenance.schedule(
+                var _ = maintenance.schedule(
                         () -> fencePredecessors(coordinator), TICK.toMillis(), TimeUnit.MILLISECONDS);
                 return null;
             });

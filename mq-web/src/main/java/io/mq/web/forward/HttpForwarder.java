@@ -286,7 +286,7 @@ public final class HttpForwarder {
                 CompletableFuture<HttpResponse<BodySource>> sent = client.sendAsync(
                         outgoingRequest("https://" + SocketAddresses.resolved(leader.http()), request),
                         HttpForwarder::body);
-                var unusedCompletion = sent.whenCompleteAsync(
+                var _ = sent.whenCompleteAsync(
                         (response, failure) -> {
                             if (failure != null) {
                                 result.completeExceptionally(failure);
@@ -295,7 +295,7 @@ public final class HttpForwarder {
                             }
                         },
                         executor);
-                var unusedCancellation = result.whenComplete((response, failure) -> {
+                var _ = result.whenComplete((response, failure) -> {
                     if (result.isCancelled()) {
                         sent.cancel(true);
                     }

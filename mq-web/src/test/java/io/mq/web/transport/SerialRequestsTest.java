@@ -45,7 +45,7 @@ class SerialRequestsTest {
     void blockedWriteDoesNotDelayTheNextStep() {
         CompletableFuture<Void> responding = new CompletableFuture<>();
         var _ = requests.submit(() -> 1, workers::add, responding);
-        var unusedNext = requests.submit(() -> 2, workers::add, new CompletableFuture<>());
+        var _ = requests.submit(() -> 2, workers::add, new CompletableFuture<>());
         assertThat(workers).hasSize(1);
 
         responding.complete(null);

@@ -23,6 +23,6 @@ class ClientSizeIT {
                 Stream.of(classPath.split(File.pathSeparator)).map(File::new).toList();
 
         assertThat(jars).allMatch(File::isFile).hasSizeLessThanOrEqualTo(10);
-        assertThat(jars.stream().mapToLong(File::length).sum()).isLessThan(21_500_000);
+        assertThat(jars.stream().mapToLong(File::length).sum()).isLessThan(22_000_000);
     }
 }

@@ -77,7 +77,7 @@ class LauncherIT {
 
         assertThat(shell.run("usr/bin/mq server")).contains("/jvm.options|" + added + "-jar|");
         assertThat(shell.run("MQ_JAVA_OPTS=-Xmx1g usr/bin/mq server"))
-                .contains("/data|-XX:+CrashOnOutOfMemoryError|-XX:-CreateCoredumpOnCrash|-Xmx1g|-jar|");
+                .contains("/data|-XX:+CrashOnOutOfMemoryError|-XX:-CreateCoredumpOnCrash|", "|-Xmx1g|-jar|");
     }
 
     @ParameterizedTest

@@ -69,8 +69,8 @@ public final class TcpProxy implements Closeable {
         try {
             Socket target = sockets.register(new Socket(InetAddress.getLoopbackAddress(), targetPort));
             sockets.register(client);
-            var unusedUp = threads.submit(() -> copy(client, target));
-            var unusedDown = threads.submit(() -> copy(target, client));
+            var _ = threads.submit(() -> copy(client, target));
+            var _ = threads.submit(() -> copy(target, client));
         } catch (IOException targetIsDown) {
             client.close();
         }

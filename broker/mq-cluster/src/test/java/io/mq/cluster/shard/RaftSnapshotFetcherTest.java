@@ -34,9 +34,9 @@ class RaftSnapshotFetcherTest {
 
     @Test
     void repeatedFailureIsAProblem() {
-        var unused = fetcher.fetch("n1", null, Runnable::run);
+        var _ = fetcher.fetch("n1", null, Runnable::run);
         assertThat(fetcher.problem()).isEmpty();
-        unused = fetcher.fetch("n1", null, Runnable::run);
+        var _ = fetcher.fetch("n1", null, Runnable::run);
         assertThat(fetcher.problem().orElseThrow()).endsWith(ALONE);
     }
 

@@ -63,8 +63,8 @@ public final class DiskProbe implements Closeable {
      */
     public void start() {
         long interval = threshold.toNanos() / 2;
-        var unused = scheduler.scheduleWithFixedDelay(this::probe, 0, interval, TimeUnit.NANOSECONDS);
-        unused = scheduler.scheduleWithFixedDelay(this::logChange, interval, interval, TimeUnit.NANOSECONDS);
+        var _ = scheduler.scheduleWithFixedDelay(this::probe, 0, interval, TimeUnit.NANOSECONDS);
+        var _ = scheduler.scheduleWithFixedDelay(this::logChange, interval, interval, TimeUnit.NANOSECONDS);
     }
 
     void probe() {

@@ -29,13 +29,13 @@ final class WaitingCalls {
     <T> CompletableFuture<T> guard(CompletableFuture<T> call, Runnable check, Consumer<T> discard) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         checks.put(answer, check);
-        var unusedCleanup = answer.whenComplete((result, failure) -> {
+        var _ = answer.whenComplete((result, failure) -> {
             checks.remove(answer);
             if (failure != null) {
                 call.completeExceptionally(failure);
             }
         });
-        var unusedCompletion = call.whenComplete((result, failure) -> {
+        var _ = call.whenComplete((result, failure) -> {
             if (failure != null) {
                 answer.completeExceptionally(failure);
                 return;

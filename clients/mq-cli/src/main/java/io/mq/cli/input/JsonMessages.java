@@ -32,8 +32,9 @@ final class JsonMessages {
         for (byte[] bytes = nextObject(); bytes != null; bytes = nextObject()) {
             Optional<String> text = PlainText.decode(bytes);
             Json json = Json.parse(text.isPresent() ? text.get() : new String(bytes, ISO_8859_1))
-                    .orElseThrow(() ->
-                            nextPlace(false).failure("the object is not valid JSON; " + JsonObjects.PLAIN_INPUT_HINT));
+                    .orElseThrow(() -> nextPlace(false)
+                            .failure("the object is not valid JSON, or has an unpaired surrogate; "
+                                    + JsonObjects.PLAIN_INPUT_HINT));
             if (json.text("mqBackup").equals("scheduled")) {
                 json = json.object("message").with("dueAt", json.text("dueAt"));
             }

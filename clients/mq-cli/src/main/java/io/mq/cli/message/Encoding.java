@@ -3,7 +3,6 @@ package io.mq.cli.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mq.batch.Base64Text;
-import io.mq.batch.Surrogates;
 import java.util.Locale;
 
 /** The text encoding of a key and payload in arguments, input lines and JSON. */
@@ -20,10 +19,6 @@ public enum Encoding {
     }
 
     public byte[] decode(String text) {
-        if (Surrogates.findUnpaired(text, 0) >= 0) {
-            throw new IllegalArgumentException(
-                    "the key or payload has an unpaired surrogate; use base64 for binary data");
-        }
         return decode(text.getBytes(UTF_8));
     }
 

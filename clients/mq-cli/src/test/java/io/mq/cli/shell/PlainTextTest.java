@@ -12,6 +12,7 @@ class PlainTextTest {
     @Test
     void escapedJsonHasNoControlCharactersAndParsesToSameText() {
         String all = IntStream.rangeClosed(0, Character.MAX_CODE_POINT)
+                .filter(point -> Character.getType(point) != Character.SURROGATE)
                 .mapToObj(Character::toString)
                 .collect(Collectors.joining());
 
@@ -19,6 +20,11 @@ class PlainTextTest {
 
         assertThat(printed).doesNotContainPattern("[\\p{Cc}\\x{200e}\\x{200f}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]");
         assertThat(Json.parse(printed).orElseThrow().text("text")).isEqualTo(all);
+    }
+
+    @Test
+    void unpairedSurrogatesAreEscaped() {
+        assertThat(PlainText.line("\udc00a\ud800")).isEqualTo("\\udc00a\\ud800");
     }
 
     @Test

@@ -96,15 +96,14 @@ final class StoredData implements Closeable {
                 .producerId(idempotent.id())
                 .build())) {
             for (int i = 0; i < MESSAGES; i++) {
-                var unused = producer.send(Message.of("numbered %d of life %d".formatted(i, runNumber))
+                var _ = producer.send(Message.of("numbered %d of life %d".formatted(i, runNumber))
                         .withKey("customer " + i % 7)
                         .withHeader("producer", Long.toString(idempotent.id())));
             }
             // End each partition with a batch of one message, as ProducerStream.repeatLast requires.
             for (int partition = 0; partition < PARTITIONS; partition++) {
                 producer.flush();
-                var unused =
-                        producer.send(Message.of("last of life " + runNumber).toPartition(partition));
+                var _ = producer.send(Message.of("last of life " + runNumber).toPartition(partition));
             }
         }
     }
@@ -113,14 +112,14 @@ final class StoredData implements Closeable {
         try (Producer producer = client.producer(
                 ProducerConfig.builder(ORDERS).compression(compression).build())) {
             for (int i = 0; i < MESSAGES; i++) {
-                var unused = producer.send(Message.of("%s message %d of life %d, "
+                var _ = producer.send(Message.of("%s message %d of life %d, "
                                 .formatted(compression, i, runNumber)
                                 .repeat(5))
                         .withHeader("größe", "ü")
                         .toPartition(i % PARTITIONS));
             }
             producer.flush();
-            var unused = producer.send(Message.of(text(LARGE_BYTES)).toPartition(runNumber));
+            var _ = producer.send(Message.of(text(LARGE_BYTES)).toPartition(runNumber));
         }
     }
 

@@ -48,7 +48,7 @@ final class WorkerCredit {
     }
 
     void onDrained() {
-        unused = 0;
+        var _ = 0;
         hasBytes = false;
         isRevoking = false;
     }

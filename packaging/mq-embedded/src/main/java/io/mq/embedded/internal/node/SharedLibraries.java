@@ -46,7 +46,7 @@ final class SharedLibraries {
         Runnable load = () -> {
             MessageQueueServiceGrpc.getServiceDescriptor();
             AdminServiceGrpc.getServiceDescriptor();
-            var unusedDescriptor = MqProto.getDescriptor();
+            var _ = MqProto.getDescriptor();
             Epoll.isAvailable();
             if (servesKafka) {
                 ApiKeys.brokerApis();

@@ -64,8 +64,8 @@ final class SlowLink implements Closeable {
                 // notice that the client is slow.
                 node.setReceiveBufferSize(CHUNK_BYTES);
                 node.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), nodePort));
-                var unusedUp = round.start("slow link", () -> relay(client, node));
-                var unusedDown = round.start("slow link", () -> relay(node, client));
+                var _ = round.start("slow link", () -> relay(client, node));
+                var _ = round.start("slow link", () -> relay(node, client));
             }
         } catch (IOException closed) {
             // The round is over or the node has died. Nothing needs reporting here, because HeavyRun checks for dead
