@@ -86,8 +86,9 @@
         <configuration>
           <!-- Many of these tests mostly wait for timeouts, so two JVMs run them in parallel. -->
           <forkCount>${test.forks}</forkCount>
-          <!-- The build rewrites the classes of gRPC and Netty, so the JVM should verify them here. -->
-          <argLine>@{argLine} -XX:+BytecodeVerificationRemote</argLine>
+          <!-- The build rewrites the classes of gRPC and Netty, so the JVM should verify them here. The JDK's caches hold
+               class loaders through soft references, which would look like leaks. -->
+          <argLine>@{argLine} -XX:+BytecodeVerificationRemote -XX:SoftRefLRUPolicyMSPerMB=0</argLine>
           <systemPropertyVariables>
             <java.util.logging.config.file>${project.basedir}/src/test/resources/logging.properties</java.util.logging.config.file>
           </systemPropertyVariables>
