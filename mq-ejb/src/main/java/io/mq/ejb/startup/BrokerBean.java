@@ -86,7 +86,6 @@ public class BrokerBean {
     @PostConstruct
     void start() {
         Deployment.startTimeoutThread();
-        Deployment.initializeNetty();
 
         try {
             Config others = ConfigProvider.getConfig();
@@ -256,5 +255,6 @@ public class BrokerBean {
         }
         BrokerServices.closeAll(DerbyCheckpointStore::stopEngine);
         ThreadLocals.removeValuesOf(Broker.class.getClassLoader());
+        RecorderListeners.removeThoseOf(Broker.class.getClassLoader());
     }
 }

@@ -11,31 +11,12 @@ public final class Deployment {
     /** How long a start waits for the common pool, which other applications may be occupying. */
     private static final long COMMON_POOL_WAIT_SECONDS = 2;
 
-    private static final String NETTY_EVENTS = "io.netty.jfr.enabled";
-
     private Deployment() {}
 
     /** Returns true if a library's class comes from mq's archive, and false if the server shares its own copy. */
     @SuppressWarnings("ReferenceEquality") // A class loader is an identity.
     public static boolean contains(Class<?> library) {
         return library.getClassLoader() == Deployment.class.getClassLoader();
-    }
-
-    /**
-     * Initializes Netty with its Flight Recorder events turned off, unless the operator has chosen. Netty would add a
-     * listener to the JDK that cannot be removed. It reads the property only once, so the property does not stay.
-     */
-    public static void initializeNetty() {
-        boolean isUnset = System.getProperties().putIfAbsent(NETTY_EVENTS, "false") == null;
-        try {
-            Class.forName("io.netty.util.internal.PlatformDependent");
-        } catch (ClassNotFoundException e) {
-            throw new IllegalStateException("mq does not support this version of Netty", e);
-        } finally {
-            if (isUnset) {
-                System.clearProperty(NETTY_EVENTS);
-            }
-        }
     }
 
     /**
