@@ -48,7 +48,7 @@ final class WorkerCredit {
     }
 
     void onDrained() {
-        var _ = 0;
+        unused = 0;
         hasBytes = false;
         isRevoking = false;
     }
