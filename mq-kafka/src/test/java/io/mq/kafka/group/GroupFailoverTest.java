@@ -75,6 +75,8 @@ class GroupFailoverTest {
                                     .join()
                             != null);
             Broker any = cluster.leader(0).broker();
+            // The leader may have changed, and the new one may not have applied the creation yet.
+            eventually().until(() -> any.topics().find("t").isPresent());
             int shard = 1 - any.topics().find("t").orElseThrow().shardOf(0);
             eventually().until(any::distributesCoordinators);
             String id = Stream.iterate("team:g", name -> name + "g")
