@@ -299,8 +299,12 @@ class LogFilesTest {
 
     @Test
     void ratisStartsWithATornLastEntryAndKeepsEarlierEntries(@TempDir Path directory) throws IOException {
-        int end = endOf(LONG);
-        for (int torn : List.of(beginOf(LONG) + 1, beginOf(LONG) + 700, end - 1)) {
+        // The checksum may end with a zero, whose loss would leave the entry whole.
+        int last = endOf(LONG) - 1;
+        while (log[last] == 0) {
+            last--;
+        }
+        for (int torn : List.of(beginOf(LONG) + 1, beginOf(LONG) + 700, last)) {
             RecordingStateMachine machine = new RecordingStateMachine();
             RaftJournal journal = open(directory.resolve("torn" + torn), upTo(torn), machine);
             assertThat(journal.submit(command("after"))).succeedsWithin(SOON);
