@@ -28,7 +28,7 @@ public final class Slices {
     /** Appends the remaining bytes of a slice, whose position does not change. */
     public static void put(ByteBuffer target, ByteBuffer slice) {
         if (slice.hasArray()) {
-            // put(ByteBuffer) spends longer on its checks than on copying a small payload.
+            // As measured on Java 17, put(ByteBuffer) spends longer on its checks than on copying a small payload.
             target.put(slice.array(), slice.arrayOffset() + slice.position(), slice.remaining());
         } else {
             target.put(slice.duplicate());

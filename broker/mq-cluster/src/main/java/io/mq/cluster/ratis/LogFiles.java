@@ -85,7 +85,11 @@ record LogFiles(Disk disk) {
     /** Like {@link #prepare(Path)}, for the directory of one closed log's segment files. */
     int prepareLog(Path current) throws IOException {
         requireVote(current.resolve(VoteFile.NAME));
-        deleteIfUnreadable(current.resolve(CONFIGURATION));
+        Path configuration = current.resolve(CONFIGURATION);
+        if (disk.status(configuration).isPresent() && !hasConfiguration(configuration)) {
+            // A full disk can leave the file empty or cut off. Without it, Ratis finds the configuration in the log.
+            disk.delete(configuration);
+        }
         List<Segment> segments = segments(current);
         int largest = 0;
         for (int i = 0; i < segments.size(); i++) {
@@ -202,28 +206,19 @@ record LogFiles(Disk disk) {
      * that has lost its vote could vote twice in one term.
      */
     private void requireVote(Path file) throws IOException {
-        if (isEmpty(file)) {
+        if (disk.status(file).filter(found -> found.bytes() == 0).isPresent()) {
             throw new DamagedLogException(
                     "%s is empty, so this node has lost the record of its vote: its disk was full or failed; %s"
                             .formatted(file, ADVICE));
         }
     }
 
-    /** A full disk can leave the file empty or cut off. Without it, Ratis finds the configuration in the log. */
-    private void deleteIfUnreadable(Path configuration) throws IOException {
+    private static boolean hasConfiguration(Path file) throws IOException {
         try {
-            if (disk.status(configuration).isPresent()
-                    && !LogEntryProto.parseFrom(Files.readAllBytes(configuration))
-                            .hasConfigurationEntry()) {
-                disk.delete(configuration);
-            }
+            return LogEntryProto.parseFrom(Files.readAllBytes(file)).hasConfigurationEntry();
         } catch (InvalidProtocolBufferException _) {
-            disk.delete(configuration);
+            return false;
         }
-    }
-
-    private boolean isEmpty(Path file) throws IOException {
-        return disk.status(file).filter(found -> found.bytes() == 0).isPresent();
     }
 
     private int prepare(Segment segment, boolean isNewest) throws IOException {
