@@ -23,8 +23,8 @@ class OldLevelsTest {
     /** The readers of old data, and the state machine, which replays old journals by their rules. */
     private static final Pattern REPLAY = Pattern.compile("/(legacy|core/state|core/backlog)/");
 
-    /** Offline tools that edit an old shard before it is raised, and the level that a node reports to its peers. */
-    private static final List<String> OTHERS = List.of("CatalogRepair.java", "NodeStartup.java", "NodeInfo.java");
+    /** The level that a node reports to its peers. */
+    private static final List<String> OTHERS = List.of("NodeStartup.java", "NodeInfo.java");
 
     @Test
     void onlyReadersOfOldDataNameALevelThatIsNoLongerWritten() throws IOException, IllegalAccessException {

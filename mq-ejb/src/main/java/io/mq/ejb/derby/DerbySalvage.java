@@ -1,5 +1,6 @@
 package io.mq.ejb.derby;
 
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.error.StartupException;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.recover.Readers;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -50,8 +52,15 @@ final class DerbySalvage {
                 }
             }
             // This comes last, because Derby cannot boot again after it has met a damaged page of its own catalog.
-            if (findSchema(copy, directory) <= Schema.PREVIOUS && unreadable.contains(FeatureLevel.NUMBERS)) {
-                unreadable.addAll(NumberRows.TABLES);
+            int schema = findSchema(copy, directory);
+            if (unreadable.contains(FeatureLevel.NUMBERS)) {
+                if (schema <= Schema.PREVIOUS) {
+                    unreadable.addAll(NumberRows.TABLES);
+                } else {
+                    // The schema proves this level. Without it, the recovery would migrate the other tables again.
+                    image = image.with(
+                            FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, (long) FeatureLevels.RELEASE_0_7));
+                }
             }
             return Optional.of(new Readers.Checkpoint(NumberRows.unfold(image), unreadable));
         } finally {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mq.core.checkpoint.CheckpointStore;
+import io.mq.core.command.FeatureLevels;
 import io.mq.core.command.LogPosition;
 import io.mq.core.file.CorruptFileException;
 import io.mq.core.file.NioDisk;
@@ -12,6 +13,7 @@ import io.mq.core.message.topic.TopicConfig;
 import io.mq.core.recover.Readers;
 import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
 import io.mq.core.state.topic.Catalog;
@@ -28,6 +30,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class DerbySalvageTest {
@@ -55,6 +59,25 @@ class DerbySalvageTest {
 
         new NioDisk().deleteTree(directory.resolve("derby/seg0"));
         assertThatThrownBy(() -> DerbySalvage.read(directory)).isInstanceOf(CorruptFileException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FeatureLevels.RELEASE_0_6, FeatureLevels.RELEASE_0_7})
+    void schemaShowsWhetherTheTablesBesideALostFeatureLevelAreMigrated(int level, @TempDir Path directory)
+            throws IOException {
+        try (CheckpointStore store = new TemplateCheckpointStore(directory)) {
+            store.replace(new StateImage(LogPosition.of(7), 2)
+                    .with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, (long) level)));
+        }
+        for (Path file : new NioDisk().list(directory.resolve("derby/seg0"))) {
+            damage(file, FeatureLevel.LEVEL);
+        }
+
+        Readers.Checkpoint found = DerbySalvage.read(directory).orElseThrow();
+
+        assertThat(found.unreadable()).contains(FeatureLevel.NUMBERS);
+        assertThat(FeatureLevel.of(found.image()))
+                .isEqualTo(level == FeatureLevels.RELEASE_0_7 ? level : FeatureLevels.FIRST);
     }
 
     @Test

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 final class PendingReceipts {
 
-    /** More than a full group commit of the smallest batches yields. */
+    /** The limit with a large heap, which is more than a full group commit of the smallest batches yields. */
     private static final int COUNT_MAX = 65_536;
 
     /** Bounds the heap to an eighth of the journal's queue, because a receipt takes about 70 bytes. */

@@ -86,7 +86,7 @@ final class CatalogRepair {
             JournaledBatches batches = new JournaledBatches(shard.image());
             shard.forEachStranded(command -> batches.of(command)
                     .orElse(List.of())
-                    .forEach(found -> addLog(found.log().main(), shard.number())));
+                    .forEach(found -> addLog(found.carried().log().main(), shard.number())));
         }
         tiered.forEach(log -> topics.computeIfPresent(log.topicId(), (id, topic) -> widen(topic, log.partition() + 1)));
         nextTopicId = Math.max(catalog.nextTopicId(), topics.isEmpty() ? 1 : topics.lastKey() + 1);

@@ -9,8 +9,10 @@ import io.mq.core.command.log.AppendCommand;
 import io.mq.core.command.log.PlacedAppendCommand;
 import io.mq.core.journal.JournalSalvage;
 import io.mq.core.message.PartitionId;
+import io.mq.core.recover.JournaledBatches.Offered;
 import io.mq.core.state.encryption.TopicKeys;
 import io.mq.core.state.producer.KafkaSequences;
+import io.mq.core.storage.OffsetRanges;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -56,8 +58,8 @@ final class JournalCopies {
     private final Map<PartitionId, LogRepair> logs;
     private final Predicate<RecordBatch> hasKey;
 
-    /** The indexes whose receipts exist, as the last index of each series by its first. */
-    private final NavigableMap<Long, Long> covered = new TreeMap<>();
+    /** The indexes whose receipts exist. In a Raft log, the ranges of different leaders overlap in any order. */
+    private OffsetRanges covered = OffsetRanges.unbounded();
 
     /** Each log's end offset after some of the stranded indexes. */
     private final Map<PartitionId, NavigableMap<Long, Long>> ends = new HashMap<>();
@@ -75,6 +77,7 @@ final class JournalCopies {
      * A batch in the journal.
      *
      * @param number its position among all the journal's batches
+     * @param isUsable false if row 5 must not append it
      * @param isRefusable false if the state machine had no reason to refuse it
      */
     private record Offer(
@@ -134,16 +137,16 @@ final class JournalCopies {
 
         /** Returns false if the command's batches are unknown. */
         final boolean tryOffer(long index, Command<?> command) throws IOException {
-            Optional<List<CarriedBatch>> offered = batches.of(command);
-            for (CarriedBatch batch : offered.orElse(List.of())) {
-                if (logs.containsKey(batch.log())) {
+            Optional<List<Offered>> offered = batches.of(command);
+            for (Offered batch : offered.orElse(List.of())) {
+                if (logs.containsKey(batch.carried().log())) {
                     offered(index, number++, command, batch);
                 }
             }
             return offered.isPresent();
         }
 
-        abstract void offered(long index, long number, Command<?> command, CarriedBatch batch) throws IOException;
+        abstract void offered(long index, long number, Command<?> command, Offered offered) throws IOException;
     }
 
     private final class Survey extends Pass {
@@ -151,7 +154,7 @@ final class JournalCopies {
 
         @Override
         public void visit(Receipts block) {
-            cover(block.after() + 1, block.through());
+            covered.add(block.after() + 1, block.through() + 1);
             block.ends().ifPresent(all -> {
                 logs.keySet().forEach(log -> reached(log, block.through(), 0));
                 all.forEach(end -> reached(end.log(), block.through(), end.offset()));
@@ -181,16 +184,17 @@ final class JournalCopies {
         }
 
         @Override
-        void offered(long index, long number, Command<?> command, CarriedBatch offered) {
+        void offered(long index, long number, Command<?> command, Offered offered) {
             if (index > shard.logsIndex()) {
-                RecordBatch batch = offered.batch();
+                RecordBatch batch = offered.carried().batch();
+                boolean isUsable = hasKey.test(batch) && !offered.isSuperseded();
                 boolean isPlain = command instanceof AppendCommand
                         && batch.producerId() == 0
                         && (batch.isEncrypted()
                                 || shard.image().rows(TopicKeys.KEYS).isEmpty());
                 undecided
                         .computeIfAbsent(index, first -> new ArrayList<>())
-                        .add(new Offer(offered.log(), index, number, Content.of(batch), hasKey.test(batch), !isPlain));
+                        .add(new Offer(offered.carried().log(), index, number, Content.of(batch), isUsable, !isPlain));
             }
         }
     }
@@ -210,16 +214,6 @@ final class JournalCopies {
                 first -> new TreeMap<>(Map.of(shard.logsIndex(), logs.get(log).recordedEnd())));
     }
 
-    private void cover(long first, long last) {
-        Map.Entry<Long, Long> before = covered.floorEntry(first);
-        covered.merge(before != null && before.getValue() >= first - 1 ? before.getKey() : first, last, Math::max);
-    }
-
-    private boolean isCovered(long first, long last) {
-        Map.Entry<Long, Long> series = covered.floorEntry(first);
-        return series != null && series.getValue() >= last;
-    }
-
     /**
      * Copies the missing batches.
      *
@@ -237,7 +231,7 @@ final class JournalCopies {
         }
         if (!offsets.isEmpty()) {
             // The receipts have been used.
-            covered.clear();
+            covered = OffsetRanges.unbounded();
             shard.read(new Copy(stranded));
         }
     }
@@ -256,10 +250,11 @@ final class JournalCopies {
         }
 
         @Override
-        void offered(long index, long number, Command<?> command, CarriedBatch batch) throws IOException {
+        void offered(long index, long number, Command<?> command, Offered offered) throws IOException {
+            CarriedBatch batch = offered.carried();
             if (offsets.containsKey(number)) {
                 copy(index, batch, offsets.get(number));
-            } else if (isCovered(index, index)) {
+            } else if (covered.contains(index, index + 1)) {
                 waiting.computeIfAbsent(index, first -> new ArrayDeque<>()).add(batch);
             }
         }
@@ -351,6 +346,6 @@ final class JournalCopies {
     private boolean isReadable(long first, long last) {
         return unreadable.stream()
                 .map(range -> new Range(Math.max(range.start(), first), Math.min(range.end(), last + 1)))
-                .allMatch(range -> range.count() <= 0 || isCovered(range.start(), range.end() - 1));
+                .allMatch(range -> range.count() <= 0 || covered.contains(range.start(), range.end()));
     }
 }

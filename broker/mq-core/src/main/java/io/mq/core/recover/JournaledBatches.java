@@ -25,6 +25,9 @@ final class JournaledBatches {
     /** The batches of undecided transactions, latest first. A repeated prepare and encryption each add a version. */
     private final Map<String, List<List<BatchPart>>> prepared = new HashMap<>();
 
+    /** @param isSuperseded whether its transaction has a later version, which a commit has probably stored instead */
+    record Offered(CarriedBatch carried, boolean isSuperseded) {}
+
     /** @param image the state after the applied commands */
     JournaledBatches(StateImage image) {
         image.rows(Transactions.ROWS).values().stream()
@@ -33,7 +36,7 @@ final class JournaledBatches {
     }
 
     /** Returns empty for a commit whose prepare is lost, which may have offered anything. */
-    Optional<List<CarriedBatch>> of(Command<?> command) {
+    Optional<List<Offered>> of(Command<?> command) {
         if (command instanceof TransactCommand transact) {
             return Optional.of(committed(List.of(transact.parts().batches()), transact.now()));
         }
@@ -48,7 +51,9 @@ final class JournaledBatches {
         if (command instanceof EncryptPreparedCommand encrypt && prepared.containsKey(encrypt.id())) {
             encrypt.applyTo(prepared.get(encrypt.id()).get(0)).ifPresent(parts -> addVersion(encrypt.id(), parts));
         }
-        return Optional.of(command.traits().batches());
+        return Optional.of(command.traits().batches().stream()
+                .map(batch -> new Offered(batch, false))
+                .toList());
     }
 
     private void addVersion(String id, List<BatchPart> parts) {
@@ -58,12 +63,15 @@ final class JournaledBatches {
         }
     }
 
-    private static List<CarriedBatch> committed(List<List<BatchPart>> versions, long now) {
-        List<CarriedBatch> batches = versions.stream()
-                .flatMap(List::stream)
-                .map(part -> part.copy().carried())
-                .toList();
-        batches.forEach(copy -> copy.batch().stampAppendTime(now));
+    private static List<Offered> committed(List<List<BatchPart>> versions, long now) {
+        List<Offered> batches = new ArrayList<>();
+        for (int age = 0; age < versions.size(); age++) {
+            for (BatchPart part : versions.get(age)) {
+                CarriedBatch copy = part.copy().carried();
+                copy.batch().stampAppendTime(now);
+                batches.add(new Offered(copy, age > 0));
+            }
+        }
         return batches;
     }
 }

@@ -19,6 +19,7 @@ import io.mq.core.state.ShardState;
 import io.mq.core.state.log.LogGap;
 import io.mq.core.state.log.LogGaps;
 import io.mq.core.state.log.Logs;
+import io.mq.core.state.part.FeatureLevel;
 import io.mq.core.state.store.RetentionHoldState;
 import io.mq.core.state.table.StateDelta;
 import io.mq.core.state.table.StateImage;
@@ -158,7 +159,7 @@ final class ShardDraft {
         appliedIndex = base;
         lastIndex = Math.max(base, directory.lastCheckpoint().read());
         change(state -> {
-            if (base == 0 && isFirstLevelUnrecorded()) {
+            if (base == 0 && !hasWholeCheckpoint() && isFirstLevelUnrecorded()) {
                 apply(state, new RaiseLevelCommand(DataDirectory.firstLevel(disk, directory.root())));
             }
             Optional<String> damage = read((index, commands) -> {
@@ -180,9 +181,9 @@ final class ShardDraft {
                         RecoveryReport.counted(appliedIndex - base, "journal entry is", "journal entries are"), base));
         long exactIndex = appliedIndex;
         logsIndex = exactIndex;
-        checkpoint
-                .filter(partial -> partial.image().applied().index() > appliedIndex)
-                .ifPresent(this::useReadableTables);
+        if (checkpoint.isPresent() && checkpoint.get().image().applied().index() > appliedIndex) {
+            useReadableTables(checkpoint.get());
+        }
         if (!isComplete) {
             report.stateIncomplete(number(), exactIndex);
         }
@@ -243,7 +244,12 @@ final class ShardDraft {
         }
     }
 
-    private void useReadableTables(Readers.Checkpoint partial) {
+    private void useReadableTables(Readers.Checkpoint partial) throws IOException {
+        // The tables that replace the unreadable ones may be from before an upgrade, which has migrated the others.
+        int level = FeatureLevel.of(partial.image());
+        if (level > FeatureLevel.of(image)) {
+            change(state -> apply(state, new RaiseLevelCommand(level)));
+        }
         Map<StateTable<?, ?>, Map<?, ?>> tables = new HashMap<>(image.tables());
         tables.keySet().retainAll(partial.unreadable());
         tables.putAll(partial.image().tables());

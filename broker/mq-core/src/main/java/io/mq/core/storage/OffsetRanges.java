@@ -13,7 +13,7 @@ import java.util.TreeMap;
 public final class OffsetRanges {
 
     /**
-     * The maximum number of ranges. It is small to save memory, because every log has an instance of this class. A log
+     * The usual maximum number of ranges. It is small to save memory, because every log has an instance of this class. A log
      * typically needs one range for its newest messages, and one for each lagging reader.
      */
     private static final int RANGES_MAX = 8;
@@ -23,6 +23,25 @@ public final class OffsetRanges {
      */
     private final NavigableMap<Long, Long> ends = new TreeMap<>();
 
+    private final int rangesMax;
+
+    public OffsetRanges() {
+        this(RANGES_MAX);
+    }
+
+    private OffsetRanges(int rangesMax) {
+        this.rangesMax = rangesMax;
+    }
+
+    /** Returns a set that never drops a range. */
+    public static OffsetRanges unbounded() {
+        return new OffsetRanges(Integer.MAX_VALUE);
+    }
+
+    public synchronized boolean isEmpty() {
+        return ends.isEmpty();
+    }
+
     public synchronized void add(long fromInclusive, long toExclusive) {
         Map.Entry<Long, Long> before = ends.floorEntry(fromInclusive);
         long from = before != null && before.getValue() >= fromInclusive ? before.getKey() : fromInclusive;
@@ -31,7 +50,7 @@ public final class OffsetRanges {
             to = Math.max(to, ends.remove(next.getKey()));
         }
         ends.merge(from, to, Math::max);
-        if (ends.size() > RANGES_MAX) {
+        if (ends.size() > rangesMax) {
             // Drop the shortest range. Exempt the range that has just received offsets, because it is likely to keep
             // growing.
             ends.remove(Collections.min(

@@ -57,6 +57,7 @@ import io.mq.core.state.connection.ConnectionRecords;
 import io.mq.core.state.group.GroupOffsets;
 import io.mq.core.state.log.Logs;
 import io.mq.core.state.part.FeatureLevel;
+import io.mq.core.state.queue.Backlogs;
 import io.mq.core.state.store.StoreState;
 import io.mq.core.state.table.StateImage;
 import io.mq.core.state.table.StateTable;
@@ -690,17 +691,41 @@ class OfflineRecoveryTest {
 
     @Test
     void raisedLevelMigratesTheQueues() throws IOException {
-        start();
-        node.restartAtLevel(FeatureLevels.RELEASE_0_6);
-        setTtl(Duration.ofMinutes(10));
-        publish("job");
-        assertThat(receive()).hasSize(1);
+        leaseJobWithATtlInThePreviousRelease();
         restart();
         crash(Survival.NOTHING);
         makeUnreadable(AccessState.ENTRIES);
 
         recover();
 
+        assertLongerTtlAppliesToTheJob();
+    }
+
+    @Test
+    void queuesFromASnapshotAreMigratedToTheLevelOfTheReadableTables() throws IOException {
+        store = Optional.of(new MemoryObjectStore());
+        leaseJobWithATtlInThePreviousRelease();
+        takeSnapshot();
+        node.restartAtLevel(FeatureLevels.NEWEST);
+        node.create("later", 1);
+        restart();
+        crash(Survival.NOTHING);
+        makeUnreadable(Backlogs.PAGES);
+
+        recover();
+
+        assertLongerTtlAppliesToTheJob();
+    }
+
+    private void leaseJobWithATtlInThePreviousRelease() throws IOException {
+        start();
+        node.restartAtLevel(FeatureLevels.RELEASE_0_6);
+        setTtl(Duration.ofMinutes(10));
+        publish("job");
+        assertThat(receive()).hasSize(1);
+    }
+
+    private void assertLongerTtlAppliesToTheJob() {
         setTtl(Duration.ofDays(7));
         node.passTime(Duration.ofDays(1));
         await().atMost(SOON).until(() -> !receive().isEmpty());
@@ -722,6 +747,22 @@ class OfflineRecoveryTest {
         disk.replace(
                 ROOT.resolve("node.properties"),
                 "format=1\nnode-id=n\ncreated=2026-01-01T00:00:00Z\n".getBytes(StandardCharsets.UTF_8));
+
+        run(false, true);
+
+        assertThat(FeatureLevel.of(node.store().load())).isEqualTo(FeatureLevels.RELEASE_0_6);
+    }
+
+    @Test
+    void firstJournalIsReplayedAtTheLevelOfItsCheckpoint() throws IOException {
+        start();
+        publish("first");
+        crash(Survival.NOTHING);
+        StateImage first = checkpoint.orElseThrow().image();
+        assertThat(first.applied().index()).isZero();
+        checkpoint = Optional.of(new Readers.Checkpoint(
+                first.with(FeatureLevel.NUMBERS, Map.of(FeatureLevel.LEVEL, (long) FeatureLevels.RELEASE_0_6)),
+                Set.of()));
 
         run(false, true);
 
@@ -1749,6 +1790,24 @@ class OfflineRecoveryTest {
         checkpoint = Optional.empty();
 
         assertThat(recover()).contains("orders/0: up to 1 more from offset 1 on");
+        assertThat(read("orders", 0)).containsExactly("m0-text");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "EVERYTHING"})
+    void commitWithoutAReceiptDoesNotAppendItsPlaintextFromBeforeEncryption(Survival survival) throws IOException {
+        start();
+        node.broker().transactions().prepare("", "x", transaction(1, "m0-text")).join();
+        settings.put("mq.encryption.master-key", "5a".repeat(32));
+        node.set("mq.encryption.master-key", "5a".repeat(32));
+        restart();
+        node.broker().groups().commit("the-gap", "orders", 0, 0, "").join();
+        decide("x", true);
+        crash(survival);
+        damage(ROOT.resolve("journal"), "the-gap");
+
+        recover();
+
         assertThat(read("orders", 0)).containsExactly("m0-text");
     }
 

@@ -27,6 +27,24 @@ class OffsetRangesTest {
     }
 
     @Test
+    void unboundedSetKeepsOverlappingAndEmptyRangesInAnyOrder() {
+        OffsetRanges all = OffsetRanges.unbounded();
+        Random random = new Random(1);
+        BitSet added = new BitSet();
+        for (int i = 0; i < 100; i++) {
+            int from = random.nextInt(1000);
+            int to = from + random.nextInt(20);
+            all.add(from, to);
+            added.set(from, to);
+        }
+
+        for (int offset = 0; offset < 1020; offset++) {
+            assertThat(all.contains(offset, Math.max(offset + 1, added.nextClearBit(offset))))
+                    .isEqualTo(added.get(offset));
+        }
+    }
+
+    @Test
     void mergesAdjacentRanges() {
         ranges.add(20, 30);
         ranges.add(0, 10);
