@@ -14,6 +14,10 @@ import java.util.Optional;
 /** Secures a server's data directory with {@code mq secure}, as a user would. */
 public final class SecuredDirectory {
 
+    /** Options for the keytool processes, which otherwise spend most of their time on hashing the keystores' password. */
+    private static final String QUICK_KEYSTORES = "-Dkeystore.pkcs12.keyPbeIterationCount=1"
+            + " -Dkeystore.pkcs12.certPbeIterationCount=1 -Dkeystore.pkcs12.macIterationCount=1";
+
     private SecuredDirectory() {}
 
     /**
@@ -36,8 +40,9 @@ public final class SecuredDirectory {
                 "--json"));
         command.addAll(List.of(more));
         Path errors = server.directory().resolve("secure.err");
-        Process process =
-                new ProcessBuilder(command).redirectError(errors.toFile()).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
+        builder.environment().merge("JAVA_TOOL_OPTIONS", QUICK_KEYSTORES, (set, added) -> set + " " + added);
+        Process process = builder.start();
         String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.onExit().join().exitValue() != 0) {
             throw new IOException("`mq secure` failed:%n%s".formatted(Files.readString(errors)));
