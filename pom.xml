@@ -56,9 +56,10 @@
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.3 ${test.jvm}</argLine>
     <!-- The number of test JVMs of a module that other modules wait for. -->
     <test.forks>2</test.forks>
-    <!-- -DskipTests skips all tests. -DskipUnitTests skips all except the system tests. -->
+    <!-- -DskipTests skips all tests, -DskipUnitTests all except the system tests, and -DskipCoreTests those of mq-core. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
+    <skipCoreTests>${skipUnitTests}</skipCoreTests>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>

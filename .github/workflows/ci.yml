@@ -46,7 +46,7 @@ jobs:
           name: logs-${{ matrix.part }}
           retention-days: 14
           path: |
-            target/test-logs
+            target/test-logs*
             **/target/*-reports
             broker/mq-core/target/simulation
 

@@ -48,6 +48,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>${test.forks}</forkCount>
+          <skipTests>${skipCoreTests}</skipTests>
         </configuration>
       </plugin>
       <plugin>

@@ -423,8 +423,9 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <forkCount>2</forkCount>
-              <!-- This order starts the longest classes early, so that neither JVM is idle for long at the end. -->
+              <!-- Two JVMs would leave the cores idle for a fifth of the time. -->
+              <forkCount>3</forkCount>
+              <!-- This order starts the longest classes early, so that no JVM is idle for long at the end. -->
               <runOrder>alphabetical</runOrder>
               <!-- RestNode needs the classes of mq-web, and Maven puts no WAR on a class path. -->
               <additionalClasspathElements>

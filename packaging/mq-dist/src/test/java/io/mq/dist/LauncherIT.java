@@ -284,10 +284,13 @@ class LauncherIT {
                 .containsExactly(
                         "fast test",
                         "fast test --slow",
+                        "fast test --slow-core",
                         "none test",
                         "none test --slow",
+                        "none test --slow-core",
                         "none test",
-                        "none test --slow");
+                        "none test --slow",
+                        "none test --slow-core");
     }
 
     @Test
@@ -300,11 +303,47 @@ class LauncherIT {
         shell.run(".ci/run");
 
         assertThat(Files.readAllLines(home.resolve("calls")))
-                .containsExactly("fast test", "fast test --slow", "fast docs");
+                .containsExactly("fast test", "fast test --slow -DskipCoreTests", "fast docs", "fast test --slow-core");
+    }
+
+    @Test
+    void ciStartsTheSlowCoreTestsDuringTheFastTier() throws IOException {
+        prepareCiRun();
+        shell.export("FAST_TIER", "echo '  [8/25] mq-grpc'; until grep -q slow-core calls; do sleep 0.1; done");
+
+        assertThat(shell.run(".ci/run")).contains("mq-grpc");
+
+        assertThat(Files.readAllLines(home.resolve("calls")))
+                .containsExactly("fast test", "fast test --slow-core", "fast test --slow -DskipCoreTests", "fast docs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"test", "test --slow -DskipCoreTests", "test --slow-core", "docs"})
+    void ciFailsIfAnyOfItsCommandsFails(String command) throws IOException {
+        prepareCiRun();
+        shell.export("FAIL", command);
+
+        assertThat(shell.attempt(".ci/run").status()).isEqualTo(1);
+        assertThat(home.resolve("calls")).content().endsWith(command + "\n");
+    }
+
+    @Test
+    void slowCoreTestsLeaveTheLogsOfTheFastTier() throws IOException {
+        prepareTestRun();
+        shell.run("PATH=$HOME/bin ./mq test");
+
+        assertThat(shell.run("PATH=$HOME/bin ./mq test --slow-core")).contains("Passed: 3 tests");
+
+        assertThat(home.resolve("maven")).content().endsWith("-Pslow test -pl :mq-core -am\n");
+        assertThat(home.resolve("target/test-logs/fast.log")).exists();
     }
 
     private void prepareCiRun() throws IOException {
-        shell.define("record", "echo \"$LINT_TIER $*\" >>calls");
+        shell.define("record", """
+                echo "$LINT_TIER $*" >>calls
+                [ "$*" != test ] || eval "${FAST_TIER:-}"
+                [ "$*" != "${FAIL:-}" ]
+                """);
         shell.run("""
                 mv bin/record mq
                 mkdir -p .ci module/src/test/java
